@@ -13,6 +13,9 @@ export const K3S_SAYS = {
     'tombstone file has been detected but --server is empty: backup and delete ${datadir}/server/db to create a new cluster, or set --server to rejoin the cluster',
   /** A first start was cut short before the cluster's certificates were saved. */
   cut: 'failed to reconcile with local datastore: no bootstrap data found in datastore - check server token value and verify datastore integrity',
+  /** After the files, where a server's disk has later bootstrap data than its datastore. */
+  newer:
+    'newer than datastore and could cause a cluster outage. Remove the file(s) from disk and restart to be recreated from datastore.',
   resets: 'Starting etcd for new cluster, cluster-reset=true',
 } as const
 

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { ClusterNameSchema, HostIdSchema, type StepParams, type TypedOrder } from '@drover/protocol'
 import { carryOut } from '@drover/test/contracts/step/carry-out.ts'
 import { createModels } from '@drover/test/contracts/step/models.ts'
@@ -38,16 +38,14 @@ describe('k3s.restore', () => {
     expect(await enabled(root)).toBe('inactive false')
   })
 
-  it.each([
-    ['leaves the CAs on the disk', '{"held":{"server-token":1},"earlier":[]}', true],
-    ["has k3s take the snapshot's CAs, once they were rotated", '{"held":{"ca":1},"earlier":[]}', false],
-  ])('%s', async (_, held, stays) => {
+  it("has k3s take the snapshot's CAs, and leaves what is somebody's own", async () => {
     const root = await fresh('k3s.restore')
     mkdirSync(`${root}${SERVER}/tls`, { recursive: true })
     writeFileSync(`${root}${SERVER}/tls/server-ca.crt`, 'the CA')
-    writeFileSync(`${root}/var/lib/drover/k3s-held.json`, held)
+    writeFileSync(`${root}${SERVER}/tls/root-ca.key`, 'the only copy')
     expect(await carryOut({ root, order: order() })).toMatchObject({ type: 'DONE' })
-    expect(existsSync(`${root}${SERVER}/tls`)).toBe(stays)
+    expect(readdirSync(`${root}${SERVER}/tls`)).toEqual(['root-ca.key'])
+    expect(readFileSync(`${root}${SERVER}/db.before-2/bootstrap/tls/server-ca.crt`, 'utf8')).toBe('the CA')
   })
 
   it.each<[string, (root: string) => void, Partial<StepParams<'k3s.restore'>>, string]>([

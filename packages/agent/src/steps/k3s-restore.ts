@@ -15,6 +15,7 @@ import { DATASTORE, K3S_SERVER } from '../host/read/datastore.ts'
 import { dataAside } from '../host/read/asides.ts'
 import { readSnapshot, snapshotFile, presentPrint } from '../host/read/snapshots.ts'
 import { earlierClaim, heldClaim } from './pieces/against-claim.ts'
+import { takeDataBack } from './pieces/bootstrap-files.ts'
 import { endReset, hasReset, putEtcdBack } from './pieces/put-etcd-back.ts'
 import { isUntouched, putSqliteBack, stagingOf } from './pieces/put-sqlite-back.ts'
 import { type Blocked, blocked, type Check, type StepContext, type StepModule } from './step.ts'
@@ -153,7 +154,7 @@ const putBackData = async (host: HostWriter, context: Context, hadData: boolean)
   if (await host.files.has(asideOf(context))) {
     await stopServer(host)
     await host.files.removeTree(DATASTORE.folder)
-    await host.files.rename(asideOf(context), DATASTORE.folder)
+    await takeDataBack(host, asideOf(context))
   } else if (!hadData) await host.files.removeTree(DATASTORE.folder)
   await host.files.removeTree(stagingOf(context))
 }

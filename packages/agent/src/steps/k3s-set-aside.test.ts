@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { type StepParams, type TypedOrder } from '@drover/protocol'
 import { carryOut } from '@drover/test/contracts/step/carry-out.ts'
 import { createModels } from '@drover/test/contracts/step/models.ts'
@@ -18,6 +18,16 @@ const order = (change: Partial<StepParams<'k3s.set-aside'>> = {}): TypedOrder =>
 const standing = async (root: string): Promise<string> => {
   const { active, enabled } = await hostOf(root).units.state('k3s')
   return `${active} ${String(enabled)}`
+}
+
+const LATER = ['tls/etcd/peer-ca.key', 'tls/dynamic-cert.json', 'cred/encryption-config.json']
+
+/** A member whose CAs and keys may be later ones than a snapshot has. */
+const withBootstrapFiles = async (): Promise<string> => {
+  const root = await fresh('k3s.set-aside')
+  for (const folder of ['tls/etcd', 'cred']) mkdirSync(`${root}${SERVER}/${folder}`, { recursive: true })
+  for (const file of LATER) writeFileSync(`${root}${SERVER}/${file}`, file)
+  return root
 }
 
 describe('k3s.set-aside', () => {
@@ -75,8 +85,15 @@ describe('k3s.set-aside', () => {
     expect([ledgerOf(root), await standing(root)]).toEqual([ledger, 'active true'])
   })
 
+  it('keeps the CAs and keys with the data: k3s joins with none that are newer than the snapshot', async () => {
+    const root = await withBootstrapFiles()
+    expect(await carryOut({ root, order: order() })).toMatchObject({ type: 'DONE' })
+    expect(LATER.filter((file) => existsSync(`${root}${SERVER}/${file}`))).toEqual([])
+    expect(LATER.map((file) => readFileSync(`${root}${SERVER}/db.before-2/bootstrap/${file}`, 'utf8'))).toEqual(LATER)
+  })
+
   it('gives the member back as it was where it fails', async () => {
-    const root = await fresh('k3s.set-aside')
+    const root = await withBootstrapFiles()
     const host = wrapChanges(hostOf(root), async (name, what, go) => {
       if (name === 'files.write' && what.includes('claim') && !existsSync(`${root}${SERVER}/db`))
         throw new Error('no space left on device')
@@ -88,6 +105,7 @@ describe('k3s.set-aside', () => {
       existsSync(`${root}${SERVER}/db.before-2`),
       existsSync(`${root}${MARK}`),
     ]).toEqual([true, false, true])
+    expect(LATER.map((file) => readFileSync(`${root}${SERVER}/${file}`, 'utf8'))).toEqual(LATER)
     expect(JSON.parse(readFileSync(`${root}${CLAIM}`, 'utf8'))).toMatchObject({ incarnation: 1 })
     expect(await standing(root)).toBe('active true')
   })

@@ -6,6 +6,7 @@ import { type AbsolutePath, below } from '../host/path.ts'
 import { DATASTORE, K3S_SERVER } from '../host/read/datastore.ts'
 import { dataAside } from '../host/read/asides.ts'
 import { earlierClaim, heldClaim } from './pieces/against-claim.ts'
+import { setBootstrapAside, takeDataBack } from './pieces/bootstrap-files.ts'
 import { blocked, type Check, type StepContext, type StepModule } from './step.ts'
 import { readStood, standAgain, StoodSchema, stopServer, writeClaim } from './pieces/stop-server.ts'
 
@@ -41,6 +42,7 @@ const apply = async (host: HostWriter, context: Context): Promise<null> => {
   context.say('stopping k3s')
   await stopServer(host)
   await moveData(host, context)
+  await setBootstrapAside(host, asideOf(context))
   // In the new incarnation it never was a member: it joins as one that is new.
   await host.files.remove(AT.wasActive)
   await writeClaim(host, { cluster, incarnation, seed })
@@ -58,7 +60,7 @@ const NotesSchema = z.strictObject({ ...StoodSchema.shape, wasActive: z.boolean(
 const putBack = async (host: HostWriter, context: Context): Promise<void> => {
   if (!(await host.files.has(asideOf(context))) || (await host.files.has(DATASTORE.folder))) return
   await stopServer(host)
-  await host.files.rename(asideOf(context), DATASTORE.folder)
+  await takeDataBack(host, asideOf(context))
 }
 
 /**

@@ -1,16 +1,16 @@
 import { X509Certificate } from 'node:crypto'
 import { expect } from 'vitest'
+import { CAS } from '../../../../packages/agent/src/steps/pieces/bootstrap-files.ts'
 import { type Ca, nextCa } from '../../../../packages/agent/src/steps/pieces/next-ca.ts'
 import type { Host } from '../../../lab/host.ts'
 import { curl } from '../curl.ts'
 import { configureAgent, writeConfig } from '../install.ts'
 import { readyNode } from '../nodes.ts'
 import type { Chapter, Fact, Site } from '../site.ts'
+import { tryK3s } from '../trial.ts'
 
 const SERVER = '/var/lib/rancher/k3s/server'
 const NEXT = '/var/lib/next-ca'
-
-const CAS = ['client', 'server', 'request-header', 'etcd/peer', 'etcd/server'] as const
 
 const restart = (host: Host, unit: string): Promise<string> =>
   host.must(`systemctl restart ${unit}`, { timeoutMs: 180_000 })
@@ -19,8 +19,8 @@ const served = async (server: Host): Promise<string> =>
   (await curl(server, 'https://127.0.0.1:6443/cacerts')).body.trim()
 
 const presentCa = async (server: Host, name: string): Promise<Ca> => ({
-  certificates: await server.must(`cat ${SERVER}/tls/${name}-ca.crt`),
-  keys: await server.must(`cat ${SERVER}/tls/${name}-ca.key`),
+  certificates: await server.must(`cat ${SERVER}/tls/${name}.crt`),
+  keys: await server.must(`cat ${SERVER}/tls/${name}.key`),
 })
 
 /** Lays new authorities down for k3s; `old` says whom the new ones are signed by. */
@@ -30,9 +30,9 @@ const stage = async (server: Host, old: (name: string) => Promise<Ca>): Promise<
   for (const name of CAS) {
     const next = await nextCa(await old(name), `k3s-${name.replace('/', '-')}`, Date.now())
     if (next === null) throw new Error(`no root of ${name}`)
-    await server.writeFile(`${NEXT}/tls/${name}-ca.crt`, next.certificates, 0o600)
-    await server.writeFile(`${NEXT}/tls/${name}-ca.key`, next.keys, 0o600)
-    if (name === 'server') served = next.certificates.trim()
+    await server.writeFile(`${NEXT}/tls/${name}.crt`, next.certificates, 0o600)
+    await server.writeFile(`${NEXT}/tls/${name}.key`, next.keys, 0o600)
+    if (name === 'server-ca') served = next.certificates.trim()
   }
   return served
 }
@@ -59,9 +59,24 @@ const refused: Fact = {
   name: 'authorities that others have signed are refused',
   check: async ({ server }) => {
     const before = await served(server)
-    const present = await presentCa(server, 'client')
+    const present = await presentCa(server, 'client-ca')
     await stage(server, async () => present)
     expect((await rotate(server)).code).not.toBe(0)
+    await restart(server, 'k3s')
+    expect(await served(server)).toBe(before)
+  },
+}
+
+const newer: Fact = {
+  name: "a server doesn't start with a later authority on its disk than its datastore has; without it, it takes the datastore's",
+  check: async ({ server }) => {
+    const before = await served(server)
+    const file = `${SERVER}/tls/server-ca.crt`
+    await server.must(`systemctl stop k3s; cp ${SERVER}/tls/client-ca.crt ${file}; touch -d '1 minute' ${file}`)
+    const { code, text } = await tryK3s(server, { words: 'server', until: 'its end' })
+    expect(code).toBe(1)
+    expect(text).toContain(`${file} newer than datastore and could cause a cluster outage`)
+    await server.must(`rm ${file}`)
     await restart(server, 'k3s')
     expect(await served(server)).toBe(before)
   },
@@ -86,5 +101,5 @@ const prepare = async (site: Site): Promise<void> => {
 export const authorities: Chapter = {
   title: 'another authority',
   prepare,
-  facts: [taken, refused, followed],
+  facts: [taken, refused, newer, followed],
 }

@@ -2,10 +2,10 @@ import { DroverError } from '@drover/protocol'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { type AbsolutePath, below } from '../../host/path.ts'
 import { DATASTORE, K3S_SERVER } from '../../host/read/datastore.ts'
-import { readHeld } from '../../host/read/k3s-marks.ts'
 import { dataAside } from '../../host/read/asides.ts'
 import { snapshotFile } from '../../host/read/snapshots.ts'
 import type { StepContext } from '../step.ts'
+import { setBootstrapAside } from './bootstrap-files.ts'
 import { stopServer } from './stop-server.ts'
 
 type Context = StepContext<'k3s.restore'>
@@ -41,18 +41,10 @@ const place = async (host: HostWriter, context: Context): Promise<void> => {
   await host.files.rename(staging, DATASTORE.folder)
 }
 
-/**
- * A snapshot from before a rotation has older CAs than the disk, with which k3s would refuse to start; where
- * it finds none it writes those of the snapshot. On etcd its own reset does so.
- */
-const forgetCas = async (host: HostWriter): Promise<void> => {
-  if ((await readHeld(host)).held['ca'] !== undefined) await host.files.removeTree(below(K3S_SERVER, 'tls'))
-}
-
 /** Puts the snapshot in the place of `state.db`, alone; the state before is set aside whole. */
 export const putSqliteBack = async (host: HostWriter, context: Context): Promise<void> => {
   if (await isPlaced(host, context)) await stopServer(host)
   else await place(host, context)
-  await forgetCas(host)
+  await setBootstrapAside(host, dataAside(context.params.incarnation))
   await host.files.removeTree(stagingOf(context))
 }

@@ -2,6 +2,7 @@ import { generateKeyPairSync } from 'node:crypto'
 import { DroverError, K3S } from '@drover/protocol'
 import type { HostWriter } from '../../host/host.ts'
 import { absolutePath, below } from '../../host/path.ts'
+import { CAS } from './bootstrap-files.ts'
 import { nextCa } from './next-ca.ts'
 import { runK3s } from './run-k3s.ts'
 
@@ -9,7 +10,6 @@ const PRESENT = absolutePath(`${K3S.data}/server/tls`)
 /** In k3s's data, so that it goes with that; it has the keys of the new CAs until they are everybody's. */
 const NEXT = absolutePath(`${K3S.data}/server/drover-next-ca`)
 
-const CAS = ['client', 'server', 'request-header', 'etcd/peer', 'etcd/server'] as const
 /** Signs the tokens of pods. Written last: with it the new CAs are whole. */
 const SERVICE_KEY = 'service.key'
 
@@ -28,17 +28,17 @@ const makeNext = async (host: HostWriter, folder: ReturnType<typeof below>): Pro
   const now = Date.now()
   for (const ca of CAS) {
     const [certificates, keys] = [
-      await readPresent(host, `${ca}-ca.crt`),
-      await readPresent(host, `${ca}-ca.key`),
+      await readPresent(host, `${ca}.crt`),
+      await readPresent(host, `${ca}.key`),
     ]
-    const next = await nextCa({ certificates, keys }, `k3s-${ca.replace('/', '-')}`, now)
+    const next = await nextCa({ certificates, keys }, `k3s-${ca.replace('/', '-').replace(/-ca$/, '')}`, now)
     if (next === null)
       throw new DroverError(
         'k3s.ca',
-        `${PRESENT}/${ca}-ca.crt was signed by a root whose key isn't on this host`,
+        `${PRESENT}/${ca}.crt was signed by a root whose key isn't on this host`,
       )
-    await host.files.write(below(tls, ...`${ca}-ca.crt`.split('/')), next.certificates, 0o600)
-    await host.files.write(below(tls, ...`${ca}-ca.key`.split('/')), next.keys, 0o600)
+    await host.files.write(below(tls, ...`${ca}.crt`.split('/')), next.certificates, 0o600)
+    await host.files.write(below(tls, ...`${ca}.key`.split('/')), next.keys, 0o600)
   }
   const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 })
   const own = privateKey.export({ type: 'pkcs1', format: 'pem' }).toString()

@@ -1,5 +1,5 @@
 import { createCipheriv, createDecipheriv, createHash, pbkdf2Sync, randomBytes } from 'node:crypto'
-import { rmSync } from 'node:fs'
+import { existsSync, rmSync, statSync, utimesSync } from 'node:fs'
 import { failedToBootstrap, K3S_SAYS } from '../../../etcd-model/k3s-says.ts'
 import { readText, writeWhole } from '../files.ts'
 import { Fatal } from '../log.ts'
@@ -47,23 +47,32 @@ export const bootstrapText = (world: World): string =>
     Object.fromEntries(BOOTSTRAP_FILES.map((name) => [name, readText(`${world.paths.tls}/${name}`) ?? ''])),
   )
 
+/** The same with the time at which the datastore takes them, in seconds. */
+const stamped = (text: string): string =>
+  JSON.stringify({ ...(JSON.parse(text) as object), savedAt: Date.now() / 1000 })
+
+/** By how many seconds a file may be newer than the datastore's copy. */
+const SKEW = 3
+
 /**
- * Writes bootstrap data to disk. Where the disk has an authority of another cluster all of `server/tls` goes
- * first.
+ * Writes bootstrap data to disk. Where the disk has other authorities, or none, all of `server/tls` goes
+ * first. @throws Fatal where those on the disk are newer
  */
 export function restoreToDisk(world: World, text: string): void {
   world.log('info', 'Reconciling bootstrap data between datastore and disk')
-  const files: unknown = JSON.parse(text)
-  if (typeof files !== 'object' || files === null) return
-  const known = Object.entries(files).filter(
-    (entry): entry is [string, string] => typeof entry[1] === 'string',
-  )
-  const onDisk = (name: string): string | undefined => readText(`${world.paths.tls}/${name}`)
-  if (known.some(([name, content]) => (onDisk(name) ?? content) !== content))
-    rmSync(world.paths.tls, { recursive: true })
-  for (const [name, content] of known) {
-    if (onDisk(name) === undefined)
-      writeWhole(`${world.paths.tls}/${name}`, content, name.endsWith('.key') ? 0o600 : 0o644)
+  const { savedAt = Date.now() / 1000, ...contents } = JSON.parse(text) as { readonly savedAt?: number }
+  const files = Object.entries<string>(contents).map(([name, content]) => ({
+    path: `${world.paths.tls}/${name}`,
+    content,
+  }))
+  const others = files.filter(({ path, content }) => readText(path) !== content).map(({ path }) => path)
+  if (others.length === 0) return
+  const newer = others.filter((path) => existsSync(path) && statSync(path).mtimeMs / 1000 >= savedAt + SKEW)
+  if (newer.length > 0) throw new Fatal(`${newer.join(', ')} ${K3S_SAYS.newer}`)
+  rmSync(world.paths.tls, { recursive: true, force: true })
+  for (const { path, content } of files) {
+    writeWhole(path, content, path.endsWith('.key') ? 0o600 : 0o644)
+    utimesSync(path, savedAt, savedAt)
   }
 }
 
@@ -143,7 +152,7 @@ export async function saveBootstrap(world: World, store: Datastore, secret: stri
     return
   }
   if (held !== undefined) world.log('info', 'Bootstrap key lock is held')
-  await store.put(keyOf(secret), seal(secret, bootstrapText(world)))
+  await store.put(keyOf(secret), seal(secret, stamped(bootstrapText(world))))
 }
 
 /** The bootstrap data that the datastore has under a token's secret; null where there are none. */
@@ -154,7 +163,7 @@ export async function readBootstrap(store: Datastore, secret: string): Promise<s
 
 /** Has the datastore keep other bootstrap data, which each server takes to its disk at its next start. */
 export async function replaceBootstrap(store: Datastore, secret: string, text: string): Promise<void> {
-  await store.put(keyOf(secret), seal(secret, text))
+  await store.put(keyOf(secret), seal(secret, stamped(text)))
 }
 
 /** Has the datastore keep its bootstrap data under another token's secret. */

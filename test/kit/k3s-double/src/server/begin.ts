@@ -112,7 +112,7 @@ async function beginJoining(from: Starting, url: string): Promise<Begun> {
   })
   world.log('info', 'Managed etcd cluster not yet initialized')
   await fetchBootstrap(world, access).catch((error: unknown) => {
-    throw new Fatal(failedToBootstrap(textOf(error)))
+    throw error instanceof Fatal ? error : new Fatal(failedToBootstrap(textOf(error)))
   })
   await checkCriticalOptions(world, from.options, { ...access, basic: `node:${from.secrets.agent}` })
   return beginEtcd(from, (self) => etcdServer(self, () => joinCluster(self, access)), false)

@@ -1,4 +1,4 @@
-import { cpSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs'
 import {
   failedToBootstrap,
   failedToReset,
@@ -60,7 +60,7 @@ function openSnapshot({ world, options }: Starting, path: string): StoredEntry[]
 function takeAuthorities({ world, secrets }: Starting, entries: readonly StoredEntry[] | undefined): void {
   const backup = `${world.paths.tls}-${unix()}`
   world.log('info', `Cluster reset: backing up certificates directory to ${backup}`)
-  if (existsSync(world.paths.tls)) cpSync(world.paths.tls, backup, { recursive: true })
+  if (existsSync(world.paths.tls)) renameSync(world.paths.tls, backup)
   reconcile(
     world,
     entries?.filter(({ key }) => key.startsWith('/bootstrap/')) ?? storedBootstrap(world),
