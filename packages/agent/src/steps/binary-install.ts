@@ -4,10 +4,11 @@ import { versionSaid } from '../core/k3s/release.ts'
 import { unitIsOurs } from '../core/k3s/unit.ts'
 import { MIB, tooLittleSpace } from '../core/space.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { AT, latestBinary, readInstalled } from '../host/read/k3s-marks.ts'
+import { AT, latestBinary, notedHash, readInstalled } from '../host/read/k3s-marks.ts'
 import { type AbsolutePath, absolutePath, below } from '../host/path.ts'
 import { fetchFile } from './pieces/fetch-file.ts'
 import { AsideSchema, asideFolder, putBack, setAside } from './pieces/set-aside.ts'
+import { CURRENT, dropUnpacked, unpackAhead, UNPACKED } from './pieces/unpack-ahead.ts'
 import { blocked, type Check, type StepContext, type StepModule } from './step.ts'
 
 type Context = StepContext<'binary.install'>
@@ -16,9 +17,6 @@ const MOST = { binary: 512 * MIB, image: 4096 * MIB } as const
 const SPARE = 1024 * MIB
 const INCOMING = absolutePath('/usr/local/bin/k3s-incoming')
 const LINKS = K3S.links.map((path) => absolutePath(path))
-/** Where k3s unpacks itself at its first use, and its link to what it unpacked last. */
-const UNPACKED = below(AT.data, 'data')
-const CURRENT = below(UNPACKED, 'current')
 const UNPACK_MS = 300_000
 const PREVIOUS = absolutePath(`${DROVER.state}/previous/k3s`)
 
@@ -48,10 +46,15 @@ const missingImages = async (
   return context.params.images.filter((image, index) => hashes[index] !== image.sha256)
 }
 
+/** A file that is as it was noted, with another hash, needn't be read; one that seems to be the right one is. */
+const isOrdered = async (host: HostReader, path: AbsolutePath, { params }: Context): Promise<boolean> =>
+  (notedHash(await readInstalled(host), await host.files.stat(path)) ?? params.sha256) === params.sha256 &&
+  (await host.files.sha256(path)) === params.sha256
+
 const lacking = async (host: HostReader, context: Context): Promise<string | null> => {
   const { params } = context
   const path = await latestBinary(host)
-  if ((await host.files.sha256(path)) !== params.sha256) return `${path} isn't ${params.version}`
+  if (!(await isOrdered(host, path, context))) return `${path} isn't ${params.version}`
   const [image] = await missingImages(host, context)
   if (image !== undefined) return `${image.name} is missing`
   const installed = await readInstalled(host)
@@ -127,9 +130,9 @@ const writeMark = async (
 }
 
 /** What is there already counts: the file that was installed last, or the one that it was to replace. */
-const findInstalled = async (host: HostReader, { params }: Context): Promise<AbsolutePath | null> => {
-  for (const path of [await latestBinary(host), AT.binary])
-    if ((await host.files.sha256(path)) === params.sha256) return path
+const findInstalled = async (host: HostReader, context: Context): Promise<AbsolutePath | null> => {
+  for (const path of new Set([await latestBinary(host), AT.binary]))
+    if (await isOrdered(host, path, context)) return path
   return null
 }
 
@@ -202,13 +205,15 @@ const makeLinks = async (host: HostWriter): Promise<string[]> => {
 }
 
 /**
- * Has k3s unpack itself ahead, so that its first start takes less long; what keeps it from that is told by
- * that start. Beside one that ran already it waits for its restart: the link is also what that one goes by.
+ * Has k3s unpack itself ahead, so that its start takes less long; what keeps it from that is told by that
+ * start.
  */
-const unpack = async (host: HostWriter, context: Context): Promise<void> => {
-  if (await host.files.has(CURRENT)) return
-  context.say('k3s is unpacking itself')
-  await host.kube.kubectl(['version', '--client'], UNPACK_MS)
+const unpack = async (host: HostWriter, { params, say }: Context): Promise<void> => {
+  const isUpgrade = (await latestBinary(host)) === AT.nextBinary
+  if (!isUpgrade && (await host.files.has(CURRENT))) return dropUnpacked(host)
+  say('k3s is unpacking itself')
+  if (isUpgrade) await unpackAhead(host, params.sha256)
+  else await host.kube.kubectl(['version', '--client'], UNPACK_MS)
 }
 
 const apply = async (host: HostWriter, context: Context): Promise<{ bytes: number; fetched: boolean }> => {
@@ -241,6 +246,7 @@ export const binaryInstall: StepModule<'binary.install'> = {
   undo: async (host, { params }, notes) => {
     for (const path of [INCOMING, ...params.images.map((image) => incomingImage(image.name))])
       await host.files.remove(path)
+    await dropUnpacked(host)
     const aside = AsideSchema.parse(notes)
     if (aside.folders.includes(UNPACKED)) await host.files.removeTree(UNPACKED)
     await putBack(host, aside)

@@ -7,6 +7,7 @@ import type { HostReader, HostWriter } from '../host/host.ts'
 import { type AbsolutePath, absolutePath } from '../host/path.ts'
 import { AT, readClaim } from '../host/read/k3s-marks.ts'
 import { AsideSchema, asideFolder, putBack, setAside } from './pieces/set-aside.ts'
+import { dropUnpacked } from './pieces/unpack-ahead.ts'
 import { blocked, type Check, type StepContext, type StepModule } from './step.ts'
 
 type Context = StepContext<'k3s.release'>
@@ -62,6 +63,7 @@ const apply = async (host: HostWriter, { params }: Context): Promise<{ changed: 
     if (await host.files.has(absolutePath(from))) await host.files.copy(absolutePath(from), absolutePath(to))
   for (const { path, text, mode } of files) await host.files.write(absolutePath(path), text, mode)
   for (const path of [...MOVED.map(([from]) => from), ...REMOVED]) await host.files.remove(absolutePath(path))
+  await dropUnpacked(host)
   await host.units.reload()
   await host.files.remove(absolutePath(DROVER.claim))
   return { changed: files.map(({ path }) => path) }

@@ -89,7 +89,9 @@ describe('k3s.set-aside', () => {
     const root = await withBootstrapFiles()
     expect(await carryOut({ root, order: order() })).toMatchObject({ type: 'DONE' })
     expect(LATER.filter((file) => existsSync(`${root}${SERVER}/${file}`))).toEqual([])
-    expect(LATER.map((file) => readFileSync(`${root}${SERVER}/db.before-2/bootstrap/${file}`, 'utf8'))).toEqual(LATER)
+    expect(
+      LATER.map((file) => readFileSync(`${root}${SERVER}/db.before-2/bootstrap/${file}`, 'utf8')),
+    ).toEqual(LATER)
   })
 
   it('gives the member back as it was where it fails', async () => {

@@ -39,6 +39,8 @@ export const DROVER = {
   schedules: '/var/lib/drover/schedules.json',
   fired: '/var/lib/drover/schedules-fired.json',
   vip: '/var/lib/drover/vip.json',
+  /** Names the upgrade that is unpacked ahead. A boot takes it away: k3s doesn't fsync what it unpacks. */
+  unpacked: '/run/drover/k3s-unpacked',
   importFolder: '/var/lib/drover/import',
   snapshots: '/var/lib/drover/snapshots',
   policy: '/etc/drover/policy.json',

@@ -72,7 +72,9 @@ const newer: Fact = {
   check: async ({ server }) => {
     const before = await served(server)
     const file = `${SERVER}/tls/server-ca.crt`
-    await server.must(`systemctl stop k3s; cp ${SERVER}/tls/client-ca.crt ${file}; touch -d '1 minute' ${file}`)
+    await server.must(
+      `systemctl stop k3s; cp ${SERVER}/tls/client-ca.crt ${file}; touch -d '1 minute' ${file}`,
+    )
     const { code, text } = await tryK3s(server, { words: 'server', until: 'its end' })
     expect(code).toBe(1)
     expect(text).toContain(`${file} newer than datastore and could cause a cluster outage`)

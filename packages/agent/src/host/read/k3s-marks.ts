@@ -20,6 +20,7 @@ import {
   type Started,
 } from '../../core/k3s/marks.ts'
 import { asAtFirst } from '../../core/k3s/unit.ts'
+import type { FileStat } from '../files.ts'
 import type { HostReader } from '../host.ts'
 import { type AbsolutePath, absolutePath } from '../path.ts'
 import { tokenHash } from './tokens.ts'
@@ -65,17 +66,17 @@ export const readHeld = async (host: HostReader): Promise<HeldMark> =>
 export const latestBinary = async (host: HostReader): Promise<AbsolutePath> =>
   (await host.files.has(AT.nextBinary)) ? AT.nextBinary : AT.binary
 
-/**
- * SHA-256 of the binary that k3s's next start takes; the noted hash is trusted while size and time of the
- * file are as noted.
- */
+/** The hash that was noted of a file, while its size and time are as noted; else null. */
+export const notedHash = (installed: Installed | null, stat: FileStat | null): string | null =>
+  installed !== null && stat?.bytes === installed.bytes && stat.modifiedMs === installed.modifiedMs
+    ? installed.sha256
+    : null
+
+/** SHA-256 of the binary that k3s's next start takes. */
 export const binaryHash = async (host: HostReader, installed: Installed | null): Promise<string | null> => {
   const path = await latestBinary(host)
   const stat = await host.files.stat(path)
-  if (stat === null) return null
-  if (installed !== null && stat.bytes === installed.bytes && stat.modifiedMs === installed.modifiedMs)
-    return installed.sha256
-  return host.files.sha256(path)
+  return stat === null ? null : (notedHash(installed, stat) ?? host.files.sha256(path))
 }
 
 const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex')

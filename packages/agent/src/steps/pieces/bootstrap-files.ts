@@ -8,7 +8,8 @@ export const CAS = ['client-ca', 'server-ca', 'request-header-ca', 'etcd/peer-ca
 /**
  * What k3s copies from its datastore to a server's disk, and the certificate of port 6443, which it copies
  * the other way. It refuses to start where one of them is newer than the datastore's, and writes those that
- * are missing. Whatever else lies in these folders may be somebody's only copy, such as the key of a root CA.
+ * are missing. Whatever else lies in these folders may be somebody's only copy, such as the key of a root
+ * CA.
  */
 const FILES = [
   ...CAS.flatMap((ca) => [`tls/${ca}.crt`, `tls/${ca}.key`]),

@@ -27,10 +27,7 @@ const makeNext = async (host: HostWriter, folder: ReturnType<typeof below>): Pro
   await host.files.makeFolder(NEXT, 0o700)
   const now = Date.now()
   for (const ca of CAS) {
-    const [certificates, keys] = [
-      await readPresent(host, `${ca}.crt`),
-      await readPresent(host, `${ca}.key`),
-    ]
+    const [certificates, keys] = [await readPresent(host, `${ca}.crt`), await readPresent(host, `${ca}.key`)]
     const next = await nextCa({ certificates, keys }, `k3s-${ca.replace('/', '-').replace(/-ca$/, '')}`, now)
     if (next === null)
       throw new DroverError(

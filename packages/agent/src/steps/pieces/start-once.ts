@@ -4,6 +4,7 @@ import type { HostReader, HostWriter } from '../../host/host.ts'
 import type { UnitState } from '../../host/units.ts'
 import { AT, latestBinary, readInstalled, readOnDisk, readStarted } from '../../host/read/k3s-marks.ts'
 import { readOwnPods } from '../../host/read/own-pods.ts'
+import { takeUnpacked } from './unpack-ahead.ts'
 
 /** Which unit is started, by which order, and with which revisions of what isn't on disk. */
 export type Start = Revisions & { readonly role: Role; readonly order: OrderId }
@@ -35,8 +36,10 @@ const podsMark = async (
 }
 
 /** Puts an upgrade in its place: from now on k3s starts with it. */
-const takeUpgrade = async (host: HostWriter): Promise<void> => {
-  if ((await latestBinary(host)) === AT.nextBinary) await host.files.rename(AT.nextBinary, AT.binary)
+const takeUpgrade = async (host: HostWriter, { binary }: OnDisk): Promise<void> => {
+  if ((await latestBinary(host)) !== AT.nextBinary) return
+  await takeUnpacked(host, binary ?? '')
+  await host.files.rename(AT.nextBinary, AT.binary)
 }
 
 /**
@@ -50,7 +53,7 @@ export const startOnce = async (host: HostWriter, start: Start): Promise<void> =
   const onDisk = await readOnDisk(host, role)
   const before = await readStarted(host)
   if (isRunning(unit) && isCurrent(before, onDisk, start)) return
-  await takeUpgrade(host)
+  await takeUpgrade(host, onDisk)
   const { cursor } = await host.units.log(name, '')
   // Who starts it for another reason leaves its certificates as they are.
   const certificates = start.certificates ?? before?.certificates
