@@ -32,7 +32,7 @@ const BENCHES = [
   { name: 'sessions', takes: '4 min', measure: measureSessions },
   { name: 'three-servers', takes: '4 min', measure: measureThreeServers },
   { name: 'two-hosts', takes: '2 min', measure: measureTwoHosts },
-  { name: 'upgraded', takes: '8 min', measure: measureUpgraded },
+  { name: 'upgraded', takes: '12 min', measure: measureUpgraded },
   { name: 'vip', takes: '12 min', measure: measureVip },
 ] as const satisfies readonly {
   readonly name: string

@@ -12,6 +12,8 @@ import type { Row } from './row.ts'
 const SERVERS = ['server-1', 'server-2', 'server-3'] as const
 const AGENTS = ['agent-1', 'agent-2'] as const
 const WEB = 8088
+/** Mbit/s at which hosts download: as from the Internet, and as fast as this machine copies. */
+const LINKS = [100, null] as const
 /** The way back is to be as much work as the way there: no Drover runs, and k3s has to unpack itself. */
 const AS_NEW = `systemctl stop drover-agent
 cd /var/lib/rancher/k3s/data
@@ -36,8 +38,27 @@ type Seen = {
  * Three servers and two agents to a later k3s by Drover, then back by a person's commands, while a workload
  * of two replicas is asked and the API is written to.
  */
-export const measureUpgraded = (): Promise<readonly Row[]> =>
-  onSite('five nodes to a later k3s', { name: 'bench-upgraded', hosts: [...SERVERS, ...AGENTS] }, measure)
+export const measureUpgraded = async (): Promise<readonly Row[]> => {
+  const rows: Row[] = []
+  for (const mbit of LINKS) {
+    const spec = { name: 'bench-upgraded', hosts: [...SERVERS, ...AGENTS] }
+    rows.push(...(await onSite('five nodes to a later k3s', spec, (site) => measure(site, mbit))))
+  }
+  return rows
+}
+
+/** What comes from the coordinator, and so each download of k3s, reaches each host at this rate. */
+const limitDownloads = async ({ lab, url }: Site, mbit: number): Promise<void> => {
+  const classes = lab
+    .hosts()
+    .flatMap(({ address }, at) => [
+      `class add dev eth0 parent 1: classid 1:${String(at + 1)} htb rate ${String(mbit)}mbit quantum 60000`,
+      `filter add dev eth0 parent 1: protocol ip u32 match ip dst ${address} match ip sport ${new URL(url).port} 0xffff flowid 1:${String(at + 1)}`,
+    ])
+  const stdin = `${['qdisc add dev eth0 root handle 1: htb', ...classes].join('\n')}\n`
+  const { code, stderr } = await lab.admin.exec(['tc', '-batch', '-'], { stdin })
+  if (code !== 0) throw new Error(`tc: ${stderr}`)
+}
 
 const apply = (site: Site, version: string): Promise<string> =>
   site.must(['apply', '-f', site.spec(`to-${version}`, specOf(version)), '--yes', '--wait'], {
@@ -61,7 +82,7 @@ const watched = async (
   const servers = SERVERS.map((name) => site.lab.host(name))
   const writing = await Promise.all(
     servers.map(async (server) =>
-      startProbe(site, server, { kubeconfig: await adminOf(site, server), mode: 'write' }),
+      startProbe(site, server, { kubeconfig: await adminOf(site, server), mode: 'write', keeps: true }),
     ),
   )
   const web = startWebProbe(site, places)
@@ -89,7 +110,7 @@ const byHand = (site: Site): Promise<number> => {
   return upgradeByHand([first, ...others, ...AGENTS.map(part('agent'))], prepare(site), site.k3s.version)
 }
 
-const measure = async (site: Site): Promise<readonly Row[]> => {
+const measure = async (site: Site, mbit: number | null): Promise<readonly Row[]> => {
   const next = await nextK3sBinary(join(site.place, 'next'), site.k3s)
   await site.must(['artifacts', 'import', next.path, '--version', next.version])
   const all = [...SERVERS, ...AGENTS]
@@ -97,12 +118,14 @@ const measure = async (site: Site): Promise<readonly Row[]> => {
   await Promise.all(all.map((name) => site.inventory(name)))
   await apply(site, site.k3s.version)
   const places = await openWeb(site, site.lab.host(SERVERS[0]))
+  if (mbit !== null) await limitDownloads(site, mbit)
   const drover = await watched(site, places, () => apply(site, next.version))
   await site.must(['release', 'cluster', 'upgraded', '--yes', '--wait'], { timeoutMs: 600_000 })
   await Promise.all(site.lab.hosts().map((host) => host.must(AS_NEW)))
   let restarts = 0
   const hand = await watched(site, places, async () => void (restarts = (await byHand(site)) / 1000))
-  return rowsOf(next, drover, { ...hand, restarts })
+  const link = mbit === null ? 'local' : `${String(mbit)} Mbit/s`
+  return rowsOf(next, drover, { ...hand, restarts }).map((row) => ({ ...row, name: `${link}: ${row.name}` }))
 }
 
 const gaps = (all: readonly number[]): string => all.map((ms) => `${(ms / 1000).toFixed(1)} s`).join(', ')

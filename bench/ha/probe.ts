@@ -1,7 +1,7 @@
 /**
  * A program: asks a Kubernetes API every 100 ms and prints the time (ms since 1970) of each answer that was
  * right. Each question is put whether or not the one before was answered, so that one which hangs hides
- * nothing. usage: probe.ts URL KUBECONFIG read|write
+ * nothing. usage: probe.ts URL KUBECONFIG read|write [keep]
  */
 import { randomUUID } from 'node:crypto'
 import { readFileSync } from 'node:fs'
@@ -10,12 +10,13 @@ import { Agent, request } from 'node:https'
 const EVERY = 100
 const PATIENCE = 5000
 
-const [url = '', kubeconfig = '', mode = 'read'] = process.argv.slice(2)
+const [url = '', kubeconfig = '', mode = 'read', keep] = process.argv.slice(2)
 const text = readFileSync(kubeconfig, 'utf8')
 const pem = (key: string): Buffer => Buffer.from(new RegExp(`${key}: (\\S+)`).exec(text)?.[1] ?? '', 'base64')
-// A connection of its own for each question: what hangs on a dead one is no answer of the cluster's.
+// Where hosts lose their power, a connection of its own for each question: what hangs on a dead one is no answer
+// of the cluster's. Else connections are kept, since thirty handshakes a second take a third of a core.
 const agent = new Agent({
-  keepAlive: false,
+  keepAlive: keep !== undefined,
   rejectUnauthorized: false,
   cert: pem('client-certificate-data'),
   key: pem('client-key-data'),

@@ -42,8 +42,13 @@ const start = (site: Site, program: string, args: readonly string[]): Probe => {
 export const startProbe = (
   site: Site,
   through: Pick<Host, 'address'>,
-  { kubeconfig, mode }: { readonly kubeconfig: string; readonly mode: 'read' | 'write' },
-): Probe => start(site, 'probe.ts', [`https://${through.address}:6443`, kubeconfig, mode])
+  {
+    kubeconfig,
+    mode,
+    keeps,
+  }: { readonly kubeconfig: string; readonly mode: 'read' | 'write'; readonly keeps?: true },
+): Probe =>
+  start(site, 'probe.ts', [`https://${through.address}:6443`, kubeconfig, mode, ...(keeps ? ['keep'] : [])])
 
 /** Asks web servers (HOST:PORT) every 100 ms from there; an answer of any of them counts. */
 export const startWebProbe = (site: Site, places: readonly string[]): Probe =>
