@@ -98,8 +98,12 @@ async function ready(host: Powered, ended: () => boolean, not?: number): Promise
       throw new Error(`host ${name} ended while it booted; its console says:\n${consoleTail(host)}`)
     const pid = host.leader()
     if (pid === undefined || pid === not) continue
-    const result = await host.exec(argv, { timeoutMs: Math.max(1, limit - Date.now()) })
-    if (result.code === 0) return
+    try {
+      if ((await host.exec(argv, { timeoutMs: Math.max(1, limit - Date.now()) })).code === 0) return
+    } catch (error) {
+      // what looked like the host's init may have been nspawn on its way there
+      if (host.leader() === pid) throw error
+    }
   }
 }
 
