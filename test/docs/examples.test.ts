@@ -18,10 +18,18 @@ const lanOf = ({ network, vip }: ClusterSpec): string =>
 /** A NIC of its own for each network that the spec speaks of. */
 const nicsFor = (spec: ClusterSpec, at: number): Pick<HostPatch, 'measured'> => {
   const networks = [lanOf(spec), spec.network.external?.replace(/\.0\/.*$/, '')]
+  const named = /^[a-z]/.test(spec.network.node ?? '') ? spec.network.node : undefined
   const addresses = networks.flatMap((network, place) =>
     network === undefined
       ? []
-      : [{ iface: `eth${String(place)}`, ip: `${network}.${String(11 + at)}`, prefix: 24, dynamic: false }],
+      : [
+          {
+            iface: named ?? `eth${String(place)}`,
+            ip: `${network}.${String(11 + at)}`,
+            prefix: 24,
+            dynamic: false,
+          },
+        ],
   )
   return { measured: { addresses } }
 }

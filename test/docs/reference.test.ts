@@ -1,14 +1,5 @@
-import {
-  CLOSE,
-  ClusterSpecSchema,
-  DROVER,
-  FRAME_MAGIC,
-  HANDSHAKE_MAGIC,
-  K3S,
-  SUBPROTOCOL,
-  TO_AGENT,
-  TO_COORDINATOR,
-} from '@drover/protocol'
+import { ClusterSpecSchema, DROVER, K3S, TO_AGENT, TO_COORDINATOR } from '@drover/protocol'
+import { CLOSE, FRAME_MAGIC, HANDSHAKE_MAGIC, SUBPROTOCOL } from '@drover/protocol/wire'
 import { describe, expect, it } from 'vitest'
 import * as z from 'zod'
 import { codeOf, readPage } from './pages.ts'

@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { pinText } from '@drover/protocol'
+import { pinText } from '@drover/protocol/wire'
 import { parseKeyText, verifyKey, type VerifyKey } from '@drover/protocol/node'
 import { readJsonFile } from './resident/read-json-file.ts'
 import { StateFileError } from './resident/state-file-error.ts'

@@ -3,7 +3,7 @@ import type { Dial } from '@drover/protocol/node'
 import type { Assets } from './assets.ts'
 import type { Hub } from './hub/hub.ts'
 import type { Home, Keys, Settings } from './home.ts'
-import type { PendingLogs } from './intake/pending-logs.ts'
+import type { Questions } from './intake/questions.ts'
 import type { Log } from './log.ts'
 import type { ReleaseChannels } from './loop/release-channels.ts'
 import type { ReleaseSums } from './loop/release-sums.ts'
@@ -25,7 +25,7 @@ export type Context = {
   readonly home: Home
   readonly settings: Settings
   readonly epoch: number
-  readonly pendingLogs: PendingLogs
+  readonly questions: Questions
   /** Where copies of snapshots go. */
   readonly copies: CopyStore
   readonly uploads: Uploads

@@ -100,7 +100,7 @@ export const createContext = async (options: StartOptions): Promise<OpenedContex
     assets: readAssets(options.assetsFolder),
     releases: createReleaseSums({ base: settings.releaseBase ?? RELEASES, now, proxies }),
     channels: createReleaseChannels({ base: channelBaseOf(settings), now, proxies }),
-    pendingLogs: new Map(),
+    questions: new Map(),
     uploads: createUploads(),
     turn: createTurn(),
     wake: loop.wake,

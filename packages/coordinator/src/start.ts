@@ -14,6 +14,7 @@ import { createSessionEvents } from './intake/sessions.ts'
 import { renewSeals } from './copies/renew-seals.ts'
 import { keepBackups } from './keep-backups.ts'
 import { keepForetelling } from './foretell.ts'
+import { keepNetworkChecked } from './keep-network-checked.ts'
 import { keepHistory } from './keep-history.ts'
 import { keepPolicies } from './loop/keep-policies.ts'
 import { keepTold } from './store-told.ts'
@@ -53,6 +54,7 @@ export const start = async ({
   const stopTold = keepTold(context)
   const stopPolicies = keepPolicies(context)
   const stopForetelling = keepForetelling(context)
+  const stopChecks = keepNetworkChecked(context)
   loop.wake(null)
   log.info(
     { address: settings.advertise.join(' ') },
@@ -60,6 +62,7 @@ export const start = async ({
   )
   const stop = async (): Promise<void> => {
     stopBackups()
+    stopChecks()
     await stopRenewal()
     await stopHistory()
     await stopPolicies()

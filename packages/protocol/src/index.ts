@@ -163,6 +163,7 @@ export {
   type SshSession,
   UNKNOWN_DIGESTS,
 } from './facts/firewall.ts'
+export { FRONT_END_NAMES, type FrontEndName } from './firewall/front-ends.ts'
 export { FIREWALL } from './firewall/paths.ts'
 export { type Probe, ProbeSchema, type Probed, ProbedSchema } from './messages/probe.ts'
 export { beforeEtcd, K3S, DROVER, unitOf, unitFileOf, uninstallOf } from './k3s/paths.ts'
@@ -185,6 +186,7 @@ export {
   renderConfig,
   restartText,
   serverIn,
+  nodeIpIn,
   startText,
 } from './k3s/config.ts'
 export {
@@ -312,6 +314,8 @@ export {
 } from './resources/forecast.ts'
 export { type CertificatesShown } from './resources/certificates.ts'
 export { type PortsShown, PortsShownSchema } from './resources/ports.ts'
+export { type NetworkCheck, NetworkCheckSchema, type NetworkPath } from './resources/network-check.ts'
+export { PATH_LIMITS } from './messages/paths.ts'
 export { type Topology, TopologySchema } from './resources/topology.ts'
 export { type VersionShown } from './resources/versions.ts'
 export { FiringShownSchema, type FiringShown } from './resources/firing.ts'
@@ -355,71 +359,6 @@ export {
   STRICT_JSON_LIMITS,
   parseStrictJson,
 } from './strict-json.ts'
-export { DOMAINS, HASH_PREFIXES, type Domain } from './wire/domains.ts'
-export { CLOSE, type CloseCode } from './wire/close-codes.ts'
-export {
-  AGENT_PATH,
-  BODY_LIMITS,
-  PROTOCOL_VERSION,
-  PROTOCOL_VERSIONS,
-  SESSION_TIMES,
-  SUBPROTOCOL,
-  WIRE_LIMITS,
-  type MessageClass,
-} from './wire/limits.ts'
-export {
-  FRAME_KINDS,
-  FRAME_MAGIC,
-  FRAME_MIN,
-  FRAME_OFFSETS,
-  SIGNATURE_LENGTH,
-  ackBodySchema,
-  byeBodySchema,
-  frameHeaderSchema,
-  type Direction,
-  type FrameHeader,
-  type FrameKind,
-} from './wire/frame-head.ts'
-export {
-  HANDSHAKE_MAGIC,
-  HELLO_MODES,
-  HELLO_OFFSETS,
-  KEY_LENGTH,
-  TOKEN_ID_LENGTH,
-  type HelloMode,
-} from './wire/hello-layout.ts'
-export { blobText, bytesText, pinText, sha256Text } from './wire/bytes-text.ts'
-export {
-  acceptSchema,
-  challengeSchema,
-  enrolmentRecordSchema,
-  helloBodySchema,
-  helloFactsSchema,
-  machineSchema,
-  nodeStateSchema,
-  refuseCodeSchema,
-  refuseSchema,
-  signedEnrolmentSchema,
-  successionRecordSchema,
-  type Accept,
-  type Challenge,
-  type EnrolmentRecord,
-  type HelloBody,
-  type HelloFacts,
-  type Machine,
-  type NodeState,
-  type Refuse,
-  type RefuseCode,
-  type SignedEnrolment,
-  type SuccessionRecord,
-} from './wire/handshake.ts'
-export {
-  MAX_SEALED_SECRET,
-  sealContextSchema,
-  signedOrderSchema,
-  type SealContext,
-  type SignedOrderText,
-} from './wire/signed-bytes.ts'
 export { type Cron, parseCron } from './schedule/cron.ts'
 export { type Firing, type FiringWhat, firingId, readFiringId, timeName } from './schedule/firing-id.ts'
 export { plannedAfter, plannedBefore, type WallClock } from './schedule/planned-times.ts'
@@ -433,7 +372,6 @@ export {
 } from './schedule/schedule.ts'
 export { wallClockOf } from './schedule/wall-clock.ts'
 export { opensNext, WindowSchema } from './schedule/window.ts'
-export { createTokenBucket, type Rate, type TokenBucket } from './wire/token-bucket.ts'
 export { answerContextOf, sealContextOf, tokensContextOf } from './seal-context.ts'
 export { MOST_LATE_PODS } from './facts/late-pods.ts'
 export {

@@ -132,7 +132,9 @@ export type Witness = HostId | 'coordinator' | 'operator'
 export type SettledFirewall = {
   /**
    * `coordinator`: the port that the coordinator listens on where it runs on that very host, else null;
-   * `outside`: guarded interfaces on which nobody counts as a node, absent where there are none.
+   * `outside`: guarded interfaces on which nobody counts as a node, absent where there are none; `isFlushed`:
+   * a firewalld runs there, whose reloads flush the rules of k3s; `vpnPort`: the UDP port of the tunnel that
+   * has its node address.
    */
   readonly hosts: Readonly<
     Record<
@@ -141,6 +143,8 @@ export type SettledFirewall = {
         readonly guarded: readonly string[]
         readonly coordinator: number | null
         readonly outside?: readonly string[]
+        readonly isFlushed?: true
+        readonly vpnPort?: number
       }
     >
   >

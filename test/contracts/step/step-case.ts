@@ -27,6 +27,7 @@ import {
 import { generateSealPair, toText } from '@drover/protocol/node'
 import type { HostWriter } from '@drover/agent'
 import { createFakeHost, fakeBinary, type FakeHostOptions } from '../../kit/fake-host/fake-host.ts'
+import { putUfw } from '../../kit/fake-host/sim-ufw.ts'
 import { putOthersK3s } from '../../kit/fake-host/others-k3s.ts'
 import { joinEtcd } from '../../kit/fake-host/sim-etcd.ts'
 import { changeWorld } from '../../kit/fake-host/world.ts'
@@ -133,6 +134,7 @@ export const PARAMS: { readonly [K in StepKind]: StepParams<K> } = {
     sha256: sha(OLDER),
     request: REQUEST,
   },
+  'etcd.leave': { cluster: CLUSTER, incarnation: 1, ip: '10.0.0.99' },
   'k3s.set-aside': { cluster: CLUSTER, incarnation: 2, seed: HostIdSchema.parse('h-bbbbbbbbbbbbbbbb') },
   'snapshot.fetch': { snapshot: OLDER_SNAPSHOT, request: REQUEST },
   'schedule.set': {
@@ -162,6 +164,7 @@ export const PARAMS: { readonly [K in StepKind]: StepParams<K> } = {
   'firewall.commit': { rules: rulesDigest(RULESET) },
   'firewall.members': { rules: rulesDigest(RULESET), members: refOf(MEMBERS), list: MEMBERS },
   'firewall.remove': {},
+  'firewall.replace': { frontEnd: 'ufw', turn: 'off' },
 }
 
 /**
@@ -221,6 +224,7 @@ const BEFORE: { readonly [K in StepKind]: readonly StepKind[] } = {
   'snapshot.tidy': [...RUNNING, 'snapshot.take'],
   'k3s.restore': RUNNING,
   'k3s.set-aside': RUNNING,
+  'etcd.leave': RUNNING,
   'snapshot.fetch': RUNNING,
   'schedule.set': ['binary.install', 'k3s.config'],
   'manifests.set': RUNNING,
@@ -230,6 +234,7 @@ const BEFORE: { readonly [K in StepKind]: readonly StepKind[] } = {
   'firewall.commit': ['firewall.stage'],
   'firewall.members': ['firewall.stage', 'firewall.commit'],
   'firewall.remove': ['firewall.stage', 'firewall.commit'],
+  'firewall.replace': ['firewall.stage', 'firewall.commit'],
 }
 
 /** Steps that come before a case on a host. */
@@ -320,6 +325,7 @@ const ON_ETCD: { readonly [K in 'k3s.config' | 'k3s.start']: StepParams<K> } = {
 const NEEDS_ETCD: ReadonlySet<StepCase> = new Set([
   'etcd.promote',
   'etcd.remove',
+  'etcd.leave',
   'k3s.set-aside',
   'snapshot.take on etcd',
 ])
@@ -342,6 +348,7 @@ const OLDER_OF: Partial<Record<StepKind, readonly string[]>> = {
 const OTHERS: Partial<Record<StepKind, (root: string) => void>> = {
   'etcd.promote': (root) => joinEtcd(root, JOINER),
   'k3s.adopt': putOthersK3s,
+  'firewall.replace': putUfw,
 }
 
 /** Steps that are about a Node that is there. */

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import { DOMAINS, FRAME_OFFSETS, HELLO_OFFSETS } from '@drover/protocol'
+import { DOMAINS, FRAME_OFFSETS, HELLO_OFFSETS } from '@drover/protocol/wire'
 import { concat, createFrameChannel, sign, signedInput, toText, utf8 } from '@drover/protocol/node'
 import { startCoordinator } from '../../kit/wire/coordinator.ts'
 import { eventually } from '../../kit/wire/eventually.ts'

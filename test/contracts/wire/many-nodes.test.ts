@@ -10,12 +10,14 @@ import { readConfig } from '../../../packages/agent/src/config.ts'
 import { createReadCluster, type ReadCluster } from '../../../packages/agent/src/facts/read-cluster.ts'
 import { openLinkStore } from '../../../packages/agent/src/resident/link-store.ts'
 import { openNodeKeys } from '../../../packages/agent/src/resident/node-keys.ts'
+import { createPathProber } from '../../../packages/agent/src/resident/paths/path-prober.ts'
 import { type Resident, runResident } from '../../../packages/agent/src/resident/run-resident.ts'
 import type { HubHandler, HubSession } from '../../../packages/coordinator/src/hub/index.ts'
 import { patchWorld } from '../../../packages/coordinator/src/world/patch-world.ts'
 import { viewOf } from '../../../packages/coordinator/src/world/view.ts'
 import { startTestCoordinator, type TestCoordinator } from '../../kit/coordinator/coordinator.ts'
 import { enrolHost, makeScriptedHost } from '../../kit/coordinator/scripted-host.ts'
+import { loopbackHost } from '../../kit/resident/loopback-host.ts'
 import { newAuthority, signLeaf } from '../../kit/k3s-double/src/pki/certificates.ts'
 import { newKey } from '../../kit/k3s-double/src/pki/keys.ts'
 import {
@@ -117,12 +119,15 @@ describe('a server whose API shows 1,200 nodes with the longest names', () => {
           times: { retry: () => 20 },
         },
         hello: async () => plainFacts,
-        logs: {
-          read: async () => ({ code: 0, stdout: '', stderr: '', timedOut: false }),
-          list: async () => null,
-          lines: async () => ({ end: 'whole', stderr: '' }),
-          tail: async () => null,
-          keepsJournal: () => true,
+        asked: {
+          logs: {
+            read: async () => ({ code: 0, stdout: '', stderr: '', timedOut: false }),
+            list: async () => null,
+            lines: async () => ({ end: 'whole', stderr: '' }),
+            tail: async () => null,
+            keepsJournal: () => true,
+          },
+          paths: createPathProber(loopbackHost()),
         },
         orders: () => ({
           submit: async () => undefined,

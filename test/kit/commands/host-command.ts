@@ -76,10 +76,19 @@ const OF_FACTS = ['firewall', 'ssh', 'reinstalled', 'installable', 'k3s', ...STA
 const sessions = (peer: string, measured: Measured): HostFacts['firewall']['ssh'] =>
   peer === 'none' ? [] : [{ local: measured.addresses[0]?.ip ?? '', port: 22, peer }]
 
+/** Another firewall is in charge; ufw and firewalld are such that Drover can open ports in them. */
+const withOther = (
+  { frontEnd: _before, ...firewall }: HostFacts['firewall'],
+  other: string,
+): HostFacts['firewall'] => ({
+  ...firewall,
+  inCharge: other === 'none' ? null : other,
+  ...(other === 'ufw' || other === 'firewalld' ? { frontEnd: other } : {}),
+})
+
 const factsWith = ({ facts, measured }: WorldHost, key: string, value: string): HostFacts => {
   if (key === 'default') return { ...facts, route: value === 'none' ? 'none' : 'real' }
-  if (key === 'firewall')
-    return { ...facts, firewall: { ...facts.firewall, inCharge: value === 'none' ? null : value } }
+  if (key === 'firewall') return { ...facts, firewall: withOther(facts.firewall, value) }
   if (key === 'ssh') return { ...facts, firewall: { ...facts.firewall, ssh: sessions(value, measured) } }
   if (key === 'k3s' && facts.k3s !== null)
     return { ...facts, k3s: { ...facts.k3s, state: value as NonNullable<HostFacts['k3s']>['state'] } }

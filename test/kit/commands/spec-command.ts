@@ -100,6 +100,7 @@ export const draftFor = (
     incarnation: cluster.incarnation,
     artifacts: artifactsOf(spec),
     previous: cluster.settled,
+    followsAddresses: true,
     ...(isAdoption ? { isAdoption } : {}),
   })
   const word = versionWord === undefined ? (cluster.settled?.versionWord ?? null) : versionWord

@@ -129,6 +129,9 @@ const answerForOthers: Lie = async (coordinator, rogue) => {
     const target = { host: rogue.victim.id, ip: rogue.victim.ip, port: 6443 }
     const results = [{ ...target, outcome: 'timeout' as const, connectUs: null }]
     await coordinator.handlers.probed(sessionOf(coordinator, rogue), { id, results }, arrival)
+    const deaf = { re: id, ports: [], hasTunnel: false, overlay: null, pod: null }
+    await coordinator.handlers['paths.listening'](sessionOf(coordinator, rogue), deaf, arrival)
+    await coordinator.handlers['paths.probed'](sessionOf(coordinator, rogue), { re: id, paths: [] }, arrival)
   }
 }
 
@@ -166,4 +169,6 @@ export const LYING_MESSAGES: Readonly<Record<ToCoordinator, Lie>> = {
   'logs.chunk': answerForOthers,
   'logs.found': answerForOthers,
   probed: answerForOthers,
+  'paths.listening': answerForOthers,
+  'paths.probed': answerForOthers,
 }

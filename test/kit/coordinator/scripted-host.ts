@@ -5,7 +5,6 @@ import {
   ClusterNameSchema,
   type EtcdMember,
   type FromAgent,
-  type HelloFacts,
   type HostFacts,
   type HostId,
   HostIdSchema,
@@ -20,6 +19,7 @@ import {
   type ToldFacts,
   type View,
 } from '@drover/protocol'
+import type { HelloFacts } from '@drover/protocol/wire'
 import { fromText, fromUtf8, hostIdOf, makeToken, tokenSigningKey } from '@drover/protocol/node'
 import type { Arrival } from '../../../packages/coordinator/src/hub/index.ts'
 import { insertJoinToken } from '../../../packages/coordinator/src/store/join-tokens.ts'

@@ -1,4 +1,4 @@
-import type { NodeState } from '@drover/protocol'
+import type { NodeState } from '@drover/protocol/wire'
 import { generateSealPair } from '@drover/protocol/node'
 import type { Hub, HubSession } from '../../../packages/coordinator/src/hub/index.ts'
 import { plainFacts } from '../wire/identity.ts'

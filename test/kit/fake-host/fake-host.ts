@@ -30,6 +30,7 @@ import { beginReset, isReset } from './sim-reset.ts'
 import { expireArmed, listNft, loadNft } from './sim-nft.ts'
 import { addServiceRoute, dropRoutesOf, dropServiceRoute, endRoute } from './sim-route.ts'
 import { simReload, simUnit, simUnitDo } from './sim-systemd.ts'
+import { runUfw } from './sim-ufw.ts'
 import { changeWorld, readWorld, type SimWorld, unitOf } from './world.ts'
 
 /** What a fake host is made of. */
@@ -124,6 +125,7 @@ const INSTALLED = ['/usr/sbin/iscsid', '/usr/sbin/mount.nfs', '/etc/systemd/syst
 const runUnit = (root: string, world: SimWorld, args: readonly string[]): void => {
   const unit = String(args[0]).replace('--unit=', '')
   if (args.includes('--cluster-reset')) beginReset(world, unit, args)
+  else if (args.includes('ufw')) runUfw(root, args.slice(args.indexOf('ufw') + 1))
   else if (args.includes('certificate')) world.ledger.push('certificates aside')
   else if (args.includes('open-iscsi')) for (const path of INSTALLED) writeFileSync(`${root}${path}`, '')
   else if (!args.includes('--wait')) world.timers[`${unit}.timer`] = args.slice(args.indexOf('--') + 1)

@@ -1,12 +1,12 @@
 import {
   type HostId,
   type Order,
-  type SignedOrderText,
   sealContextOf,
   STEPS,
   type StepKind,
   type TypedOrder,
 } from '@drover/protocol'
+import type { SignedOrderText } from '@drover/protocol/wire'
 import {
   generateSealPair,
   generateSigningPair,

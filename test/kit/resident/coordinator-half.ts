@@ -124,6 +124,8 @@ const hubOf = (self: Pick<CoordinatorHalf, 'key' | 'pin' | 'url'>, told: Told): 
       'logs.chunk': take('logs.chunk'),
       'logs.found': take('logs.found'),
       probed: take('probed'),
+      'paths.listening': take('paths.listening'),
+      'paths.probed': take('paths.probed'),
     },
     policy: { classes: { inventory: 'inventory', 'logs.chunk': 'log' } },
     events: {

@@ -11,7 +11,8 @@ import {
   hasEnded,
   runJournaled,
 } from '@drover/agent'
-import type { ForAgent, OrderReport, SignedOrderText } from '@drover/protocol'
+import type { ForAgent, OrderReport } from '@drover/protocol'
+import type { SignedOrderText } from '@drover/protocol/wire'
 import { inventoryOf } from '../coordinator/scripted-host.ts'
 import { type Resident, type SimAgent, tell } from './agent-state.ts'
 import { foundOn } from './found-on.ts'

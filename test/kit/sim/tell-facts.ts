@@ -1,5 +1,5 @@
 import { type HostReading, readFacts, readFences, readHead } from '@drover/agent'
-import type { HelloFacts } from '@drover/protocol'
+import type { HelloFacts } from '@drover/protocol/wire'
 import { type Resident, type SimAgent, tell } from './agent-state.ts'
 import { hostOf, readApi } from './host.ts'
 

@@ -19,7 +19,7 @@ import {
   concat,
   type Token,
 } from '@drover/protocol/node'
-import { DOMAINS } from '@drover/protocol'
+import { DOMAINS } from '@drover/protocol/wire'
 import { plainFacts } from './identity.ts'
 
 const fill = (byte: number): Uint8Array => new Uint8Array(32).fill(byte)

@@ -1,4 +1,4 @@
-import type { HelloFacts } from '@drover/protocol'
+import type { HelloFacts } from '@drover/protocol/wire'
 import type { Greeting } from '@drover/protocol/node'
 import type { TestHost } from './identity.ts'
 

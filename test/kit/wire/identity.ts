@@ -7,7 +7,7 @@ import {
   type SigningKey,
   type VerifyKey,
 } from '@drover/protocol/node'
-import type { HelloFacts } from '@drover/protocol'
+import type { HelloFacts } from '@drover/protocol/wire'
 
 /** A host's keys and what it says of itself. */
 export type TestHost = {

@@ -41,13 +41,13 @@ export const exampleFor = async (
   const text = readFileSync(new URL(`../../../deploy/examples/${file}.yaml`, import.meta.url), 'utf8')
     .replace(/admins: \[.*?\]/, `admins: [${site.lab.admin.address}/32]`)
     .replaceAll(/192\.168\.\d+\./g, '10.0.0.')
-  const given = parse(text) as Example & { readonly options?: object }
+  const given = parse(text) as Partial<Example> & { readonly options?: object }
   const charts = wanted.filter(canRun)
   const archives = charts.length === 0 ? [] : ['', ...charts].flatMap((name) => addonFiles(name, '.tar'))
   const amd64 = []
   for (const path of archives) amd64.push(await imported(site, 'images', path))
   const addons: AddonSpec[] = []
-  for (const addon of given.addons.filter(({ name }) => wanted.includes(name))) {
+  for (const addon of (given.addons ?? []).filter(({ name }) => wanted.includes(name))) {
     const [chart] = addonFiles(addon.name, '.tgz')
     if (chart !== undefined)
       addons.push({ ...addon, chart: `sha256:${(await imported(site, 'chart', chart)).sha256}` })

@@ -6,7 +6,7 @@ import { type Lab, openLab } from '../lab.ts'
 import { skipOrFail } from '../skip-or-fail.ts'
 import { until } from '../until.ts'
 import { dialFrom, dialOn } from './dial.ts'
-import { keepRules, rulesFor, stageRules } from './firewall-site.ts'
+import { flushRules, keepRules, rulesFor, stageRules } from './firewall-site.ts'
 import { bundleAgent, newSite, type OrderHost, prepareHost } from './order-site.ts'
 import { startAgent } from './resident-agent.ts'
 
@@ -55,9 +55,9 @@ describe.skipIf(skipOrFail())('a host that locks everybody out', () => {
   /** Nothing listens on the kubelet's port: a reset says that the packet came through. */
   const AS_KEPT = 'open refused filtered'
 
-  it('is as before after each of thirty, whatever of its dead-men and of the agent is lost', async () => {
+  it('is as before after each of a hundred, whatever of its dead-men and of the agent is lost', async () => {
     const took: number[] = []
-    for (let lockout = 0; lockout < 30; lockout += 1) {
+    for (let lockout = 0; lockout < 100; lockout += 1) {
       const lost =
         (['nothing', 'the timer of systemd', 'the time-out of the kernel'] as const)[lockout % 3] ?? 'nothing'
       const isAgentGone = lockout % 2 === 1
@@ -93,10 +93,10 @@ describe.skipIf(skipOrFail())('a host that locks everybody out', () => {
       if (isAgentGone) await on.host.must('systemctl start drover-agent')
     }
     process.stdout.write(
-      `thirty lockouts of 5 s, back after ${String(Math.min(...took))} to ${String(Math.max(...took))} ms\n`,
+      `a hundred lockouts of 5 s, back after ${String(Math.min(...took))} to ${String(Math.max(...took))} ms\n`,
     )
     expect(await sees()).toBe(AS_KEPT)
-  })
+  }, 1_800_000)
 
   it('has its rules back each time somebody flushes them, every five seconds for a minute, and while rules are on trial', async () => {
     const open: number[] = []
@@ -104,10 +104,7 @@ describe.skipIf(skipOrFail())('a host that locks everybody out', () => {
       if (flush === 6)
         await stageRules(on, rulesFor(lab, { admins: [`${lab.admin.address}/32`, '203.0.113.0/24'] }), 60_000)
       const began = performance.now()
-      const ms = await on.host.must(
-        'nft flush ruleset; a=$(date +%s%N); until nft list chain inet drover edge >/dev/null 2>&1; do :; done; b=$(date +%s%N); echo $(( (b - a) / 1000000 ))',
-      )
-      open.push(Number(ms))
+      open.push(await flushRules(on))
       expect(await sees()).toBe(AS_KEPT)
       await new Promise((resolve) => setTimeout(resolve, Math.max(0, 5_000 - (performance.now() - began))))
     }

@@ -72,3 +72,11 @@ export const keepRules = async (on: OrderHost, ruleset: Ruleset): Promise<void> 
     if (end?.type !== 'DONE') throw new Error(JSON.stringify(end))
   }
 }
+
+/** Flushes all rules of a host, and resolves with the ms until Drover's are back. */
+export const flushRules = async ({ host }: OrderHost): Promise<number> =>
+  Number(
+    await host.must(
+      'nft flush ruleset; a=$(date +%s%N); until nft list chain inet drover edge >/dev/null 2>&1; do :; done; b=$(date +%s%N); echo $(( (b - a) / 1000000 ))',
+    ),
+  )

@@ -253,7 +253,6 @@ describe.skipIf(skipOrFail())('the firewall of a real host', () => {
 
   it('refuses a host where another firewall is in charge, and says which', async () => {
     const others = [
-      ['mkdir -p /etc/ufw; echo ENABLED=yes >/etc/ufw/ufw.conf', 'rm -r /etc/ufw', 'ufw'],
       [
         "nft 'table inet mine { chain in { type filter hook input priority 0; policy drop; }; }'",
         'nft delete table inet mine',

@@ -1,6 +1,7 @@
 import { DroverError, type FirewallFact, MOST_SESSIONS, NO_FIREWALL } from '@drover/protocol'
 import type { FirewallState } from '../core/firewall/state.ts'
 import { FIREWALL_AT } from '../host/firewall/at.ts'
+import type { InCharge } from '../host/firewall/read-in-charge.ts'
 import { readSshPorts, readSshSessions } from '../host/read/ssh-sessions.ts'
 import type { HostReader } from '../host/host.ts'
 
@@ -43,9 +44,40 @@ const rememberPorts = ({ host, monotonic }: FirewallTools): (() => Promise<Firew
 
 /**
  * How long it stays known who else is in charge, in ms: to ask takes some programs. A person who turns one
- * off looks again soon.
+ * off looks again soon, unless it stands beside our rules.
  */
-const ASK_AFTER = { nobody: 300_000, somebody: 15_000 } as const
+const ASK_AFTER = { settled: 300_000, inTheWay: 15_000 } as const
+
+type Others = Pick<FirewallFact, 'inCharge' | 'frontEnd' | 'replaced'>
+
+/** For how many ms an answer holds. While a step turns one off, the note is there before it is off. */
+const lastsFor = (known: Others, replaced: Others['replaced'], isGuarded: boolean): number => {
+  const hasFrontEnd = known.frontEnd !== undefined
+  if (known.replaced !== replaced || (replaced !== undefined && hasFrontEnd)) return 0
+  return known.inCharge === null || (isGuarded && hasFrontEnd) ? ASK_AFTER.settled : ASK_AFTER.inTheWay
+}
+
+/**
+ * Reads who else is in charge. Where it cannot be asked what was known stays; before rules are tried, the
+ * step asks on its own and goes by its answer alone.
+ */
+const rememberOthers = ({ host, monotonic }: FirewallTools): ((isGuarded: boolean) => Promise<Others>) => {
+  let known: { readonly at: number; readonly others: Others } | null = null
+  const read = async (isGuarded: boolean): Promise<Others> => {
+    const replaced = (await host.firewall.replaced()) ?? undefined
+    if (known !== null && monotonic() - known.at < lastsFor(known.others, replaced, isGuarded))
+      return known.others
+    known = { at: monotonic(), others: othersOf(await host.firewall.inCharge(), replaced) }
+    return known.others
+  }
+  return (isGuarded) => read(isGuarded).catch(() => known?.others ?? { inCharge: null })
+}
+
+const othersOf = (found: InCharge | null, replaced: Others['replaced']): Others => ({
+  inCharge: found?.evidence ?? null,
+  ...(found === null || found.frontEnd === null ? {} : { frontEnd: found.frontEnd }),
+  ...(replaced === undefined ? {} : { replaced }),
+})
 
 /** Looks at the firewall of a host. */
 export const seeFirewall = async (host: HostReader): Promise<FirewallSeen | null> => {
@@ -80,32 +112,16 @@ const wordsOf = (error: unknown): string => {
  * keeps the other facts back.
  */
 export const createReadFirewall = (tools: FirewallTools): ReadFirewall => {
-  const { host, repairs, monotonic, see = () => seeFirewall(host) } = tools
-  const sessions = rememberPorts(tools)
-  let asked: { readonly at: number; readonly inCharge: string | null } | null = null
-  const isOld = (): boolean =>
-    asked === null ||
-    monotonic() - asked.at >= (asked.inCharge === null ? ASK_AFTER.nobody : ASK_AFTER.somebody)
-  /**
-   * Where it cannot be asked what was known stays; before rules are tried, the step asks on its own and goes
-   * by its answer alone.
-   */
-  const whoIsInCharge = async (): Promise<string | null> => {
-    if (isOld())
-      asked = await host.firewall.inCharge().then(
-        (inCharge) => ({ at: monotonic(), inCharge }),
-        () => asked,
-      )
-    return asked?.inCharge ?? null
-  }
+  const { host, repairs, see = () => seeFirewall(host) } = tools
+  const [sessions, readOthers] = [rememberPorts(tools), rememberOthers(tools)]
   const read = async (): Promise<FirewallFact> => {
     const seen = await see() // first of all: to look is also to put the rules back
-    const inCharge = await whoIsInCharge()
+    const others = await readOthers((seen?.state.active ?? null) !== null)
     if (seen === null)
       return {
         ...NOTHING,
         backend: null,
-        inCharge,
+        ...others,
         unread: (await hasTraces(host)) ? await unread(host, 'nft is no longer installed') : null,
       }
     const { active, staged } = seen.state
@@ -113,7 +129,7 @@ export const createReadFirewall = (tools: FirewallTools): ReadFirewall => {
       active: active?.digests ?? null,
       staged: staged?.digests ?? null,
       backend: seen.backend,
-      inCharge,
+      ...others,
       unread: null,
       ssh: await sessions(),
       outside: true,
@@ -123,7 +139,7 @@ export const createReadFirewall = (tools: FirewallTools): ReadFirewall => {
   return () =>
     read().catch(async (error: unknown) => ({
       ...NOTHING,
-      inCharge: asked?.inCharge ?? null,
+      ...(await readOthers(true)),
       unread: await unread(host, wordsOf(error)),
       repairs: repairs(),
     }))

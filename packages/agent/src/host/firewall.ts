@@ -1,9 +1,17 @@
-import { DroverError, type Members, type Ruleset } from '@drover/protocol'
-import type { FirewallState } from '../core/firewall/state.ts'
+import { DroverError, type FrontEndName, type Members, type Ruleset } from '@drover/protocol'
+import { type FirewallState, rulesetsIn } from '../core/firewall/state.ts'
 import type { FirewallBackend, Staging } from './firewall/backend.ts'
 import { BACKENDS } from './firewall/backends/index.ts'
 import { disarm } from './firewall/dead-man.ts'
-import { readInCharge } from './firewall/read-in-charge.ts'
+import {
+  alignFrontEnds,
+  compareFrontEnds,
+  forgetFrontEnds,
+  openFrontEnds,
+  readReplaced,
+  turnFrontEnd,
+} from './firewall/merge.ts'
+import { type InCharge, readInCharge } from './firewall/read-in-charge.ts'
 import type { PartsReader, PartsWriter } from './parts.ts'
 
 /** The rules of Drover on this host, whatever carries them out here. */
@@ -14,11 +22,12 @@ export type FirewallReader = {
   readonly state: () => Promise<FirewallState>
   /** What is kept on disk for the next boot; null: nothing. */
   readonly kept: () => Promise<Ruleset | null>
-  /**
-   * Another firewall that decides what comes in, with the evidence; null where none does. Runs some programs:
-   * about 50 ms.
-   */
-  readonly inCharge: () => Promise<string | null>
+  /** Who else decides what comes in; null where nobody does. Runs some programs: about 50 ms. */
+  readonly inCharge: () => Promise<InCharge | null>
+  /** The front end that Drover has turned off; null: none. */
+  readonly replaced: () => Promise<FrontEndName | null>
+  /** Whether a front end keeps out what these rules let in, or has rules of Drover's that they don't need. */
+  readonly compare: (rulesets: readonly Ruleset[]) => Promise<'lacking' | 'surplus' | null>
 }
 
 /** Rules that may be changed; throws as `state` does. */
@@ -36,7 +45,13 @@ export type FirewallWriter = FirewallReader & {
   readonly restore: () => Promise<void>
   /** Stops the timer of a stage; none is fine. */
   readonly disarm: () => Promise<void>
-  /** Takes all of it away; names what was there. */
+  /** Has the front ends let through what is in force or on trial, beside whatever they do. */
+  readonly open: () => Promise<void>
+  /** The same, and nothing else of Drover's stays in them. */
+  readonly align: () => Promise<void>
+  /** Turns a front end off, or on again. */
+  readonly turn: (name: FrontEndName, to: 'on' | 'off') => Promise<void>
+  /** Takes all of it away, and turns on what it replaced; names what was there. */
   readonly remove: () => Promise<readonly string[]>
 }
 
@@ -46,23 +61,62 @@ const backendOn = async (host: PartsReader): Promise<FirewallBackend | null> => 
   return null
 }
 
-/** The firewall of a host, by what its other parts can do. */
+const needed = async (host: PartsReader): Promise<FirewallBackend> => {
+  const found = await backendOn(host)
+  if (found === null) throw new DroverError('firewall.backend', "nft isn't installed")
+  return found
+}
+
+const inForce = async (host: PartsReader): Promise<readonly Ruleset[]> => {
+  const backend = await needed(host)
+  return rulesetsIn(await backend.read(host), await backend.readKept(host))
+}
+
+const remove = async (host: PartsWriter): Promise<readonly string[]> => {
+  const replaced = await readReplaced(host)
+  if (replaced !== null) await turnFrontEnd(host, replaced, 'on')
+  const removed = await (await needed(host)).remove(host)
+  await forgetFrontEnds(host)
+  return removed
+}
+
+/**
+ * The firewall of a host, by what its other parts can do. A front end is opened before the rules that need
+ * it, and closed after them.
+ */
 export const firewallOf = (parts: PartsWriter): FirewallWriter => {
-  const needed = async (): Promise<FirewallBackend> => {
-    const found = await backendOn(parts)
-    if (found === null) throw new DroverError('firewall.backend', "nft isn't installed")
-    return found
-  }
+  const align = async (): Promise<void> => alignFrontEnds(parts, await inForce(parts))
   return {
     backend: async () => (await backendOn(parts))?.name ?? null,
-    state: async () => (await needed()).read(parts),
+    state: async () => (await needed(parts)).read(parts),
     kept: async () => (await backendOn(parts))?.readKept(parts) ?? null,
     inCharge: () => readInCharge(parts),
-    stage: async (wanted) => (await needed()).stage(parts, wanted),
-    commit: async (ruleset) => (await needed()).commit(parts, ruleset),
-    setMembers: async (members) => (await needed()).setMembers(parts, members),
-    restore: async () => (await needed()).restore(parts),
+    replaced: () => readReplaced(parts),
+    compare: async (rulesets) => {
+      const all = await compareFrontEnds(parts, rulesets)
+      return (['lacking', 'surplus'] as const).find((how) => all.some((one) => one[how].length > 0)) ?? null
+    },
+    stage: async (wanted) => {
+      await openFrontEnds(parts, [wanted.ruleset])
+      await (await needed(parts)).stage(parts, wanted)
+    },
+    commit: async (ruleset) => {
+      await (await needed(parts)).commit(parts, ruleset)
+      await align()
+    },
+    setMembers: async (members) => {
+      await openFrontEnds(
+        parts,
+        (await inForce(parts)).map((ruleset) => ({ ...ruleset, ...members })),
+      )
+      await (await needed(parts)).setMembers(parts, members)
+      await align()
+    },
+    restore: async () => (await needed(parts)).restore(parts),
     disarm: () => disarm(parts),
-    remove: async () => (await needed()).remove(parts),
+    open: async () => openFrontEnds(parts, await inForce(parts)),
+    align,
+    turn: (name, to) => turnFrontEnd(parts, name, to),
+    remove: () => remove(parts),
   }
 }

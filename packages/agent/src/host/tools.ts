@@ -11,7 +11,14 @@ import { type AbsolutePath, absolutePath } from './path.ts'
 type PacketTool<Does extends string> = `${'' | 'k3s/'}${`${(typeof FRONT_ENDS)[number]}-${Does}` | 'nft'}`
 
 /** Name of a program that only reads; looked up in {@link TOOL_FOLDERS}, run with argv only. */
-export type ReadTool = 'ip' | 'systemctl' | 'journalctl' | 'ss' | PacketTool<'save'>
+export type ReadTool =
+  | 'ip'
+  | 'systemctl'
+  | 'journalctl'
+  | 'ss'
+  | 'wg'
+  | `${'' | 'k3s/'}ip${'' | '6'}tables`
+  | PacketTool<'save'>
 
 /** Name of a program that changes the host. */
 export type ChangeTool = 'ip' | 'systemctl' | 'systemd-run' | 'umount' | 'conntrack' | PacketTool<'restore'>

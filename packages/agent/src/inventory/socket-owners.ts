@@ -6,6 +6,9 @@ import { readText } from './read-text.ts'
 /** Control groups of our own k3s and of the pods it runs. */
 const OF_K3S = /\/(?:k3s|k3s-agent)\.service|\/kubepods/
 
+/** The Drover agent answers probes on k3s's ports for some seconds, and gives them back before any step. */
+const OF_AGENT = /\/drover-agent\.service/
+
 /**
  * Who holds each of the sockets (by inode), as far as /proc lets it be seen. `marked`: k3s on this host is
  * Drover's, so what runs in its control groups is ours.
@@ -44,5 +47,8 @@ const ownerOf = async (pid: string, marked: boolean): Promise<Owner> => {
   ])
   const name = basename(program.replace(/ \(deleted\)$/, '')) || (thread ?? '?').trim()
   const where = seen === null || ours === null || seen === ours ? '' : ' in a container'
-  return { name: `${name.slice(0, 32)}${where}`, ours: marked && OF_K3S.test(groups ?? '') }
+  return {
+    name: `${name.slice(0, 32)}${where}`,
+    ours: (marked && OF_K3S.test(groups ?? '')) || OF_AGENT.test(groups ?? ''),
+  }
 }

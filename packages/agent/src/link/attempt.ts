@@ -1,4 +1,4 @@
-import { CLOSE, SESSION_TIMES } from '@drover/protocol'
+import { CLOSE, SESSION_TIMES } from '@drover/protocol/wire'
 import { askSuccession, type Entry, openEnrolment, type VerifyKey } from '@drover/protocol/node'
 import { openPinnedSocket } from './pinned-socket.ts'
 import { shakeHands, type HandshakeResult } from './handshake.ts'

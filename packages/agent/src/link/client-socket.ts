@@ -1,5 +1,5 @@
 import type { TLSSocket } from 'node:tls'
-import { WIRE_LIMITS } from '@drover/protocol'
+import { WIRE_LIMITS } from '@drover/protocol/wire'
 import { WebSocket } from 'ws'
 
 /**

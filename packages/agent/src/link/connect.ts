@@ -1,4 +1,4 @@
-import { SESSION_TIMES } from '@drover/protocol'
+import { SESSION_TIMES } from '@drover/protocol/wire'
 import { BACKOFF, backoffMs, refusalBackoffMs } from '../core/backoff.ts'
 import { attempt } from './attempt.ts'
 import { createServerClock, type ServerClock } from './server-clock.ts'

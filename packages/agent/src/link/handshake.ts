@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import type { TLSSocket } from 'node:tls'
-import { AGENT_PATH, SUBPROTOCOL, type Accept, type HelloFacts } from '@drover/protocol'
+import { AGENT_PATH, SUBPROTOCOL, type Accept, type HelloFacts } from '@drover/protocol/wire'
 import {
   createClientHandshake,
   type ClientHandshake,

@@ -1,4 +1,4 @@
-import { createTokenBucket, type Rate } from '@drover/protocol'
+import { createTokenBucket, type Rate } from '@drover/protocol/wire'
 
 /** Lets writes through in order and no faster than the coordinator allows one host. */
 export type Pacer = { add: (write: () => void, dropped: () => void) => void; stop: () => void }

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import { ackBodySchema, byeBodySchema, CLOSE } from '@drover/protocol'
+import { ackBodySchema, byeBodySchema, CLOSE } from '@drover/protocol/wire'
 import {
   createFrameChannel,
   jsonBytes,

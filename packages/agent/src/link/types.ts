@@ -1,4 +1,5 @@
-import type { HelloFacts, NodeState, Proxies, RefuseCode, SignedEnrolment } from '@drover/protocol'
+import type { Proxies } from '@drover/protocol'
+import type { HelloFacts, NodeState, RefuseCode, SignedEnrolment } from '@drover/protocol/wire'
 import type { Entry, SigningKey, VerifyKey } from '@drover/protocol/node'
 import type * as z from 'zod'
 

@@ -17,6 +17,8 @@ import { type FollowedCoordinator, openFollowed } from '../resident/followed-coo
 import { createHelloFacts, displayName } from '../resident/hello-facts.ts'
 import { openLinkStore, type ResidentStore } from '../resident/link-store.ts'
 import { type NodeKeys, openNodeKeys } from '../resident/node-keys.ts'
+import { createPathProber } from '../resident/paths/path-prober.ts'
+import { probedHost } from '../resident/paths/probed-host.ts'
 import { runResident } from '../resident/run-resident.ts'
 import { stateOfLink } from '../resident/state-of-link.ts'
 import { StateFileError } from '../resident/state-file-error.ts'
@@ -129,7 +131,7 @@ const serve = async ({ version, paths, config, keys, store, followed }: Parts): 
       journalHead: () => readHead(host),
       maxEpochSeen: async () => Math.max(store.epoch(), (await readFences(host)).epoch),
     }),
-    logs: realLogSources(host),
+    asked: { logs: realLogSources(host), paths: createPathProber(probedHost(host)) },
     orders: ({ onReport, serverNow }) =>
       createOrders({
         host,

@@ -1,5 +1,5 @@
 import { rmSync } from 'node:fs'
-import { blobText, pinText } from '@drover/protocol'
+import { blobText, pinText } from '@drover/protocol/wire'
 import {
   allSuccessors,
   equalBytes,

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { helloFactsSchema } from '@drover/protocol'
+import { helloFactsSchema } from '@drover/protocol/wire'
 import { expect, it } from 'vitest'
 import { createHelloFacts, displayName } from './hello-facts.ts'
 

@@ -1,5 +1,6 @@
 import { hostname } from 'node:os'
-import { type HelloFacts, TO_AGENT } from '@drover/protocol'
+import { TO_AGENT } from '@drover/protocol'
+import type { HelloFacts } from '@drover/protocol/wire'
 import type { Boot } from './boot-count.ts'
 import { fileDigest } from './file-digest.ts'
 import { machineHashes } from './machine-hashes.ts'

@@ -1,10 +1,5 @@
-import {
-  createTokenBucket,
-  type FromAgent,
-  type Inventory,
-  type SectionName,
-  type TokenBucket,
-} from '@drover/protocol'
+import type { FromAgent, Inventory, SectionName } from '@drover/protocol'
+import { createTokenBucket, type TokenBucket } from '@drover/protocol/wire'
 import type { InventoryLine } from '../inventory/inventory-line.ts'
 import { within } from './within.ts'
 

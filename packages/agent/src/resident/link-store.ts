@@ -1,6 +1,6 @@
 import { existsSync, rmSync } from 'node:fs'
 import * as z from 'zod'
-import { signedEnrolmentSchema, type SignedEnrolment } from '@drover/protocol'
+import { signedEnrolmentSchema, type SignedEnrolment } from '@drover/protocol/wire'
 import { openEnrolment, parseToken, type Token } from '@drover/protocol/node'
 import type { Accepted, LinkStore } from '../link/index.ts'
 import type { OrderKeys } from '../runner/accept-order.ts'

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import { readdirSync, readFileSync, existsSync } from 'node:fs'
-import type { Machine } from '@drover/protocol'
+import type { Machine } from '@drover/protocol/wire'
 
 /**
  * Hashes that tell this machine from another without naming it: machine-id, the board's UUID, and the sorted

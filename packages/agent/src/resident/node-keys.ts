@@ -1,6 +1,6 @@
 import { chmodSync, readdirSync, rmSync, statSync } from 'node:fs'
 import * as z from 'zod'
-import { bytesText } from '@drover/protocol'
+import { bytesText } from '@drover/protocol/wire'
 import {
   equalBytes,
   fromText,

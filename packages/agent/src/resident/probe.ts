@@ -1,6 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import type { ForAgent, FromAgent } from '@drover/protocol'
 import { type Dialled, makeDial } from '@drover/protocol/node'
+import { someAtATime } from './some-at-a-time.ts'
 
 type Target = ForAgent<'probe'>['targets'][number]
 type Result = FromAgent<'probed'>['results'][number]
@@ -37,15 +38,7 @@ const probeOne = async (target: Target, { from, tries }: ForAgent<'probe'>): Pro
  * Connects anew to each target, so many times one after the other, some targets at a time; sends nothing over
  * the connections.
  */
-export const probe = async (asked: ForAgent<'probe'>): Promise<FromAgent<'probed'>> => {
-  const results: Result[] = []
-  const waiting = [...asked.targets.entries()]
-  const worker = async (): Promise<void> => {
-    for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
-      const [index, target] = next
-      results[index] = await probeOne(target, asked)
-    }
-  }
-  await Promise.all(Array.from({ length: PROBE_LIMITS.atOnce }, worker))
-  return { id: asked.id, results }
-}
+export const probe = async (asked: ForAgent<'probe'>): Promise<FromAgent<'probed'>> => ({
+  id: asked.id,
+  results: await someAtATime(asked.targets, PROBE_LIMITS.atOnce, (target) => probeOne(target, asked)),
+})

@@ -10,6 +10,7 @@ import {
   startCoordinatorHalf,
 } from '../../../../test/kit/resident/coordinator-half.ts'
 import { startProxy } from '../../../../test/kit/proxy/start-proxy.ts'
+import { loopbackHost } from '../../../../test/kit/resident/loopback-host.ts'
 import { plainFacts } from '../../../../test/kit/wire/identity.ts'
 import { eventually } from '../../../../test/kit/wire/eventually.ts'
 import { readConfig } from '../config.ts'
@@ -17,6 +18,7 @@ import type { LinkState } from '../link/index.ts'
 import type { Orders } from '../runner/executor.ts'
 import { openLinkStore } from './link-store.ts'
 import { openNodeKeys } from './node-keys.ts'
+import { createPathProber } from './paths/path-prober.ts'
 import { type OrdersParts, type Resident, runResident } from './run-resident.ts'
 
 const id = { order: OrderIdSchema.parse('ord-aaaaaaaaaaaaaaaa'), attempt: 1 }
@@ -77,12 +79,15 @@ describe('runResident against the half of a coordinator', () => {
         ...plainFacts,
         journalHead: { count: executor.kept.submitted.length, hash: null },
       }),
-      logs: {
-        read: async () => ({ code: 0, stdout: 'one\ntwo\n', stderr: '', timedOut: false }),
-        list: async () => null,
-        lines: async () => ({ end: 'whole', stderr: '' }),
-        tail: async () => null,
-        keepsJournal: () => true,
+      asked: {
+        logs: {
+          read: async () => ({ code: 0, stdout: 'one\ntwo\n', stderr: '', timedOut: false }),
+          list: async () => null,
+          lines: async () => ({ end: 'whole', stderr: '' }),
+          tail: async () => null,
+          keepsJournal: () => true,
+        },
+        paths: createPathProber(loopbackHost()),
       },
       orders: executor.make,
       facts: () => ({

@@ -1,14 +1,12 @@
 import { uptime } from 'node:os'
 import {
-  type ForAgent,
   type FromAgent,
-  type HelloFacts,
   type OrderReport,
   type SectionName,
   TO_AGENT,
-  type ToAgent,
   type ToCoordinator,
 } from '@drover/protocol'
+import type { HelloFacts } from '@drover/protocol/wire'
 import { hasEnded } from '../core/has-ended.ts'
 import type { ReadFacts } from '../facts/read-facts.ts'
 import type { LogSources } from '../host/log-sources.ts'
@@ -17,12 +15,11 @@ import type { Orders } from '../runner/executor.ts'
 import { connect, type Link, LinkClosed, type LinkOptions, type LinkState } from '../link/index.ts'
 import { collectYoung } from './collect-young.ts'
 import { startFactsReporter } from './facts-reporter.ts'
+import { type Handlers, handlersOf } from './handlers.ts'
 import { startInventoryReporter } from './inventory-reporter.ts'
 import { createNetworkWatch } from './network-watch.ts'
-import { probe } from './probe.ts'
-import { readLogs } from './read-logs.ts'
+import type { PathProber } from './paths/path-prober.ts'
 import { createReportOutbox } from './report-outbox.ts'
-import { searchLogs } from './search-logs.ts'
 
 type Messages = typeof TO_AGENT
 type AgentLink = Pick<LinkOptions<Messages>, 'coordinator' | 'keys' | 'store' | 'times'>
@@ -32,7 +29,8 @@ export type ResidentOptions = {
   readonly link: AgentLink
   /** What HELLO says, read anew for each connection. */
   readonly hello: () => Promise<HelloFacts>
-  readonly logs: LogSources
+  /** What the coordinator's questions are answered from. */
+  readonly asked: { readonly logs: LogSources; readonly paths: PathProber }
   /**
    * Builds the executor; its reports go to the coordinator, whose clock (ms; null while not known) judges
    * expiry.
@@ -89,6 +87,7 @@ export const runResident = async (options: ResidentOptions): Promise<Resident> =
       parts.source.stop()
       parts.inventory.stop()
       parts.orders.stop()
+      options.asked.paths.close()
       await link.close()
     },
   }
@@ -138,7 +137,7 @@ const assemble = (options: ResidentOptions) => {
     facts.now()
     inventory.resend()
   }
-  const handlers = handlersOf({ options, orders, facts, inventory, send, onError })
+  const handlers = handlersOf({ ...options.asked, orders, facts, inventory, send, onError })
   const attach = (link: Link): void => {
     line.link = link
   }
@@ -151,41 +150,6 @@ const assemble = (options: ResidentOptions) => {
     linkParts: linkPartsOf({ options, orders, handlers, opened }),
   }
 }
-
-type Send = <T extends ToCoordinator>(t: T, body: FromAgent<T>, ack?: boolean) => Promise<void>
-type Handlers = { readonly [T in ToAgent]: (body: ForAgent<T>) => Promise<void> }
-type HandlerParts = {
-  readonly options: ResidentOptions
-  readonly orders: Orders
-  readonly facts: ReturnType<typeof startFactsReporter>
-  readonly inventory: ReturnType<typeof startInventoryReporter>
-  readonly send: Send
-  readonly onError: (error: unknown) => void
-}
-
-const handlersOf = ({ options, orders, facts, inventory, send, onError }: HandlerParts): Handlers => ({
-  order: (body) => orders.submit(body),
-  observe: async (body) => facts.observe(body),
-  'inventory.refresh': async () => inventory.collect([], true),
-  'logs.read': async (body) => {
-    // Reading takes a while and is nothing to keep: the message is taken over at once.
-    const answer = async (): Promise<void> => {
-      for (const chunk of await readLogs(options.logs, body)) await send('logs.chunk', chunk)
-    }
-    answer().catch(onError)
-  },
-  'logs.search': async (body) => {
-    const answer = async (): Promise<void> => {
-      for (const found of await searchLogs(options.logs, body, Date.now())) await send('logs.found', found)
-    }
-    answer().catch(onError).finally(collectYoung)
-  },
-  // Dialling takes seconds; a witness that was cut off is asked again.
-  probe: async (body) =>
-    void probe(body)
-      .then((found) => send('probed', found))
-      .catch(onError),
-})
 
 type LinkWiring = {
   readonly options: ResidentOptions

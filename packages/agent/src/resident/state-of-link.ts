@@ -1,4 +1,5 @@
-import { type Proxies, proxyFor, type RefuseCode, shownProxy } from '@drover/protocol'
+import { type Proxies, proxyFor, shownProxy } from '@drover/protocol'
+import type { RefuseCode } from '@drover/protocol/wire'
 import type { LinkCause, LinkState } from '../link/index.ts'
 import type { AgentState } from './agent-state.ts'
 

@@ -3,10 +3,10 @@ import {
   type HostId,
   type Order,
   OrderSchema,
-  type SignedOrderText,
   type TypedOrder,
   typeOrder,
 } from '@drover/protocol'
+import type { SignedOrderText } from '@drover/protocol/wire'
 import { openOrder, type VerifyKey } from '@drover/protocol/node'
 import type { HostWriter } from '../host/host.ts'
 import { readClaim } from '../host/read/k3s-marks.ts'

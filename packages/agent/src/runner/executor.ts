@@ -1,11 +1,5 @@
-import {
-  DroverError,
-  type ErrorCode,
-  type Firing,
-  type Order,
-  type OrderReport,
-  type SignedOrderText,
-} from '@drover/protocol'
+import { DroverError, type ErrorCode, type Firing, type Order, type OrderReport } from '@drover/protocol'
+import type { SignedOrderText } from '@drover/protocol/wire'
 import type { Tried } from '../core/schedule/retry.ts'
 import { acceptOrder, type AcceptOptions, readOrder } from './accept-order.ts'
 import { type Carrier, carryOut, type CarryOptions, waitAfter } from './carry-out.ts'

@@ -43,5 +43,6 @@ export const firewallMembers: StepModule<'firewall.members'> = {
   undo: async (host, _context, notes) => {
     await putBack(host, AsideSchema.parse(notes))
     await host.firewall.restore()
+    await host.firewall.align()
   },
 }

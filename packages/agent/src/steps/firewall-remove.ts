@@ -9,12 +9,13 @@ import type { StepModule } from './step.ts'
 /** What of the firewall is still there. */
 const traces = async (host: HostReader): Promise<readonly string[]> => {
   const found: string[] = []
-  for (const path of [FIREWALL_AT.active, FIREWALL_AT.unitFile, FIREWALL_AT.revert])
+  for (const path of [FIREWALL_AT.active, FIREWALL_AT.unitFile, FIREWALL_AT.revert, FIREWALL_AT.replaced])
     if (await host.files.has(path)) found.push(path)
   const unit = await host.units.state(FIREWALL.unit)
   if (unit.load !== 'not-found') found.push(`${FIREWALL.unit}.service`)
   if ((await host.firewall.backend()) !== null && (await host.firewall.state()) !== NO_TABLE)
     found.push(`table ${FIREWALL.table}`)
+  if ((await host.firewall.compare([])) !== null) found.push('rules in ufw or firewalld')
   return found
 }
 

@@ -35,7 +35,7 @@ const check = async (host: HostReader, { params }: Context): Promise<Check> => {
   if (inForce(state, rulesDigest(params.ruleset)) !== null)
     return { is: 'satisfied', said: 'these rules are in force' }
   const other = await host.firewall.inCharge()
-  if (other !== null) return blocked('firewall.other-in-charge', other)
+  if (other?.frontEnd === null) return blocked('firewall.other-in-charge', other.evidence)
   const cut = await wouldCutOff(host, rulesetOf(params), params.keep)
   if (cut !== null) return blocked('firewall.cuts-off', cut)
   return { is: 'needed', said: state.active === null ? 'no rules are in force' : 'other rules are in force' }
@@ -66,5 +66,6 @@ export const firewallStage: StepModule<'firewall.stage'> = {
   undo: async (host) => {
     await host.firewall.restore()
     await host.firewall.disarm()
+    await host.firewall.align()
   },
 }

@@ -1,10 +1,12 @@
 import type { StepKind } from '@drover/protocol'
 import { binaryInstall } from './binary-install.ts'
+import { etcdLeave } from './etcd-leave.ts'
 import { etcdPromote } from './etcd-promote.ts'
 import { etcdRemove } from './etcd-remove.ts'
 import { firewallCommit } from './firewall-commit.ts'
 import { firewallMembers } from './firewall-members.ts'
 import { firewallRemove } from './firewall-remove.ts'
+import { firewallReplace } from './firewall-replace.ts'
 import { firewallStage } from './firewall-stage.ts'
 import { k3sAdopt } from './k3s-adopt.ts'
 import { k3sConfig } from './k3s-config.ts'
@@ -49,6 +51,7 @@ export const STEP_MODULES = {
   'node.label': nodeLabel,
   'node.delete': nodeDelete,
   'etcd.remove': etcdRemove,
+  'etcd.leave': etcdLeave,
   'kubeconfig.read': kubeconfigRead,
   'k3s.uninstall': k3sUninstall,
   'k3s.release': k3sRelease,
@@ -67,6 +70,7 @@ export const STEP_MODULES = {
   'firewall.commit': firewallCommit,
   'firewall.members': firewallMembers,
   'firewall.remove': firewallRemove,
+  'firewall.replace': firewallReplace,
 } as const satisfies { [K in StepKind]: StepModule<K> }
 
 /** The module of an order's kind. An order was typed by its kind, so module and params belong together. */

@@ -1,5 +1,4 @@
 import { DroverError } from '@drover/protocol'
-import * as z from 'zod'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { AT } from '../host/read/k3s-marks.ts'
 import { type AbsolutePath, below } from '../host/path.ts'
@@ -55,8 +54,6 @@ const verify: StepModule<'k3s.set-aside'>['verify'] = async (host, context) => {
   return { aside: (await host.files.has(asideOf(context))) ? asideOf(context) : null }
 }
 
-const NotesSchema = z.strictObject({ ...StoodSchema.shape, wasActive: z.boolean() })
-
 const putBack = async (host: HostWriter, context: Context): Promise<void> => {
   if (!(await host.files.has(asideOf(context))) || (await host.files.has(DATASTORE.folder))) return
   await stopServer(host)
@@ -70,17 +67,11 @@ const putBack = async (host: HostWriter, context: Context): Promise<void> => {
 export const k3sSetAside: StepModule<'k3s.set-aside'> = {
   kind: 'k3s.set-aside',
   check,
-  note: async (host) => ({
-    ...(await readStood(host, await host.files.has(DATASTORE.folder))),
-    wasActive: await host.files.has(AT.wasActive),
-  }),
+  note: async (host) => readStood(host, await host.files.has(DATASTORE.folder)),
   apply,
   verify,
   undo: async (host, context, notes) => {
-    const { wasActive, ...was } = NotesSchema.parse(notes)
     await putBack(host, context)
-    if (wasActive && !(await host.files.has(AT.wasActive)))
-      await host.files.write(AT.wasActive, new Uint8Array(), 0o644)
-    await standAgain(host, was, context.say)
+    await standAgain(host, StoodSchema.parse(notes), context.say)
   },
 }

@@ -1,14 +1,18 @@
 import { type Digests, digestsOf, DROVER, type Ruleset } from '@drover/protocol'
-import type { FirewallState } from '../core/firewall/state.ts'
+import { type FirewallState, rulesetsIn } from '../core/firewall/state.ts'
 import { createReadFirewall, type FirewallSeen } from '../facts/read-firewall.ts'
-import type { HostReader } from '../host/host.ts'
+import type { HostReader, HostWriter } from '../host/host.ts'
 import { absolutePath } from '../host/path.ts'
+import { mapAgain, readUnmapped } from './host-ports.ts'
 import type { Upkeep } from './upkeep.ts'
 
-/** What is in force and what is kept; null where the host has nothing that could carry rules out. */
-type Seen = (FirewallSeen & { readonly kept: Digests | null }) | null
+/** What is in force, what is kept, and what is amiss beside; null where nothing could carry rules out. */
+type Seen = (FirewallSeen & { readonly kept: Digests | null; readonly beside: Beside | null }) | null
 
-type Fault = 'gone' | 'differs' | 'expired'
+type OfTable = 'gone' | 'differs' | 'expired'
+/** What is wrong in a front end, or with the rules of k3s. */
+type Beside = 'lacking' | 'surplus' | 'unmapped'
+type Fault = OfTable | Beside
 
 /** A person who stops all steps may have taken the rules away on purpose. */
 const VETO = absolutePath(DROVER.veto)
@@ -16,24 +20,36 @@ const VETO = absolutePath(DROVER.veto)
 /** Digests of kept rules: these are looked at every few seconds, and are mostly the same. */
 const KNOWN = new WeakMap<Ruleset, Digests>()
 
-const keptDigests = async (host: HostReader): Promise<Digests | null> => {
-  const kept = await host.firewall.kept()
-  if (kept === null) return null
+const keptDigests = (kept: Ruleset): Digests => {
   const digests = KNOWN.get(kept) ?? digestsOf(kept)
   KNOWN.set(kept, digests)
   return digests
 }
 
+const lookBeside = async (host: HostReader, rulesets: readonly Ruleset[]): Promise<Beside | null> => {
+  const differs = await host.firewall.compare(rulesets)
+  if (differs === 'lacking' || rulesets.length === 0) return differs
+  return (await readUnmapped(host)).length > 0 ? 'unmapped' : differs
+}
+
 const look = async (host: HostReader): Promise<Seen> => {
   const backend = await host.firewall.backend()
   if (backend === null) return null
-  return { backend, kept: await keptDigests(host), state: await host.firewall.state() }
+  const [kept, state] = [await host.firewall.kept(), await host.firewall.state()]
+  const beside = await lookBeside(host, rulesetsIn(state, kept))
+  return { backend, kept: kept === null ? null : keptDigests(kept), state, beside }
+}
+
+const mend = async (host: HostWriter, fault: Fault): Promise<void> => {
+  if (fault === 'lacking') return host.firewall.open()
+  if (fault === 'surplus') return host.firewall.align()
+  return fault === 'unmapped' ? mapAgain(host, await readUnmapped(host)) : host.firewall.restore()
 }
 
 const isSame = (a: Digests, b: Digests): boolean => a.rules === b.rules && a.members === b.members
 
 /** Judges what is in force; while something is staged, its own dead-men look after it. */
-export const judge = (state: FirewallState, kept: Digests | null): Fault | null => {
+export const judge = (state: FirewallState, kept: Digests | null): OfTable | null => {
   if (kept !== null && state.active === null && state.staged === null)
     return state.expired ? 'expired' : 'gone'
   if (state.staged !== null) return null
@@ -49,16 +65,20 @@ export const firewall: Upkeep<'firewall', Seen, Fault> = {
   tell: (host, { look: see, repairs }) =>
     createReadFirewall({ host, repairs, monotonic: () => performance.now(), see }),
   look,
-  judge: (seen) => (seen === null ? null : judge(seen.state, seen.kept)),
-  mend: (host) => host.firewall.restore(),
+  judge: (seen) => (seen === null ? null : (judge(seen.state, seen.kept) ?? seen.beside)),
+  mend,
   said: {
     gone: 'restored the firewall rules: their table was gone',
     differs: 'restored the firewall rules: something had changed them',
     expired: 'restored the firewall rules: a test had ended, and its rules were still in force',
+    lacking: "opened the cluster's ports in ufw or firewalld, which kept them out",
+    surplus: 'took rules that are no longer needed out of ufw or firewalld',
+    unmapped: 'restored the host ports of pods: something had flushed iptables',
   },
   isForbidden: (host) => host.files.has(VETO),
   besideOrders: true,
-  mayPass: ['differs'],
+  onlyAtRest: ['surplus'],
+  mayPass: ['differs', 'unmapped'],
   follow: {
     tool: 'nft',
     args: ['monitor', 'tables'],

@@ -64,7 +64,8 @@ export const lookAfter =
       const isFirst = !suspected && upkeep.mayPass?.includes(fault) === true
       suspected = isFirst
       if (isFirst) lookAfterMs(SECOND_LOOK_MS)
-      if (isFirst || stopped || (!upkeep.besideOrders && !isAtRest())) return false
+      const needsRest = !upkeep.besideOrders || upkeep.onlyAtRest?.includes(fault) === true
+      if (isFirst || stopped || (needsRest && !isAtRest())) return false
       return !(await upkeep.isForbidden(host))
     }
     /** Resolves with true where something was put right. */

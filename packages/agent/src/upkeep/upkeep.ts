@@ -25,6 +25,8 @@ export type Upkeep<F extends OwnFactName, Seen, Fault extends string> = {
   readonly isForbidden: (host: HostReader) => Promise<boolean>
   /** True where it is put right while orders are carried out too. */
   readonly besideOrders: boolean
+  /** Faults that are left alone even so while one is: a step makes them on its way. */
+  readonly onlyAtRest?: readonly Fault[]
   /** Faults that a step may be about to end: put right only where a second look, soon after, finds them too. */
   readonly mayPass?: readonly Fault[]
   /** A program that tells of changes at once; it runs while there is something to keep. */

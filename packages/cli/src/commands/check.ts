@@ -1,47 +1,65 @@
 import { Argument, Option } from 'commander'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
+import type { Io } from '../io.ts'
 import { readChecks } from '../read-checks.ts'
 import { checksText, isUnfit } from '../render/host-checks.ts'
 import { jsonText } from '../render/machine.ts'
+import { networkCheckText } from '../render/network-check.ts'
 import { nameArgument } from './describe.ts'
 
-/** `drover check host NAME` */
+type Options = { readonly role?: 'server' | 'agent'; readonly output: 'text' | 'wide' | 'json' }
+
+const checkHost = async (io: Io, name: string, { role, output }: Options): Promise<void> => {
+  const found = await readChecks(io, name, { look: 'again', ...(role === undefined ? {} : { role }) })
+  if (found === null) throw new CliError(1, 'the coordinator is too old to check hosts: upgrade it')
+  if (found.seenAt === null)
+    throw new CliError(1, `${name} hasn't sent a complete inventory yet`, {
+      remedy: `Try again in a few seconds. If it stays like this: drover logs ${name}`,
+    })
+  io.out(output === 'json' ? jsonText(found) : checksText(found, { now: io.now(), columns: io.columns }))
+  if (isUnfit(found) && !found.started)
+    throw new CliError(3, `${name} isn't ready for k3s`, {
+      remedy: `Fix what is marked ERROR, then run drover check host ${name} again.`,
+    })
+}
+
+const checkNetwork = async (io: Io, name: string, { role, output }: Options): Promise<void> => {
+  if (role !== undefined) throw new CliError(2, `--role is only for a host: drover check network ${name}`)
+  if (output !== 'json') io.err(`The hosts of ${name} are probing each other, for 25 s at most.\n`)
+  const found = await io.client().call('cluster.check-network', { params: { name } })
+  io.out(output === 'json' ? jsonText(found) : networkCheckText(found, output === 'wide'))
+  if (found.findings.some(({ level }) => level !== 'note'))
+    throw new CliError(3, `something is in the way between the hosts of ${name}`, {
+      remedy: `Fix what is marked ERROR or WARNING, then run drover check network ${name} again.`,
+    })
+}
+
+const CHECKS = { host: checkHost, network: checkNetwork } as const
+
+/** `drover check host NAME`, `drover check network CLUSTER` */
 export const check: CliCommand = (program, io) => {
   program
     .command('check')
-    .description('check what a host has, and lacks, for k3s; changes nothing')
-    .addArgument(new Argument('<what>', 'host').choices(['host']))
-    .argument('<name>', 'name of the host', nameArgument)
-    .addOption(
-      new Option('--role <role>', 'check it for this role (default: the one it has, else server)').choices([
-        'server',
-        'agent',
-      ]),
+    .description(
+      'check what a host has, and lacks, for k3s, or whether the hosts of a cluster reach each other; changes nothing',
     )
-    .addOption(new Option('-o, --output <form>', 'output format').choices(['text', 'json']).default('text'))
+    .addArgument(new Argument('<what>', 'what to check').choices(Object.keys(CHECKS)))
+    .argument('<name>', 'name of the host, or of the cluster', nameArgument)
+    .addOption(
+      new Option(
+        '--role <role>',
+        'check a host for this role (default: the one it has, else server)',
+      ).choices(['server', 'agent']),
+    )
+    .addOption(
+      new Option('-o, --output <form>', 'output format; wide has a line for each path of a network')
+        .choices(['text', 'wide', 'json'])
+        .default('text'),
+    )
     .addHelpText(
       'after',
-      '\nThe host measures itself first, which takes a few seconds.\nExit codes: 0 ready for k3s, 3 something keeps k3s from running there (ERROR).',
+      '\nHosts measure first, which takes a few seconds.\nExit codes: 0 fine, 3 something keeps k3s from running on the host (ERROR), or is in the way between hosts.',
     )
-    .action(async (_what: string, name: string, options: { role?: 'server' | 'agent'; output: string }) => {
-      const found = await readChecks(io, name, {
-        look: 'again',
-        ...(options.role === undefined ? {} : { role: options.role }),
-      })
-      if (found === null) throw new CliError(1, 'the coordinator is too old to check hosts: upgrade it')
-      if (found.seenAt === null)
-        throw new CliError(1, `${name} hasn't sent a complete inventory yet`, {
-          remedy: `Try again in a few seconds. If it stays like this: drover logs ${name}`,
-        })
-      io.out(
-        options.output === 'json'
-          ? jsonText(found)
-          : checksText(found, { now: io.now(), columns: io.columns }),
-      )
-      if (isUnfit(found) && !found.started)
-        throw new CliError(3, `${name} isn't ready for k3s`, {
-          remedy: `Fix what is marked ERROR, then run drover check host ${name} again.`,
-        })
-    })
+    .action((what: keyof typeof CHECKS, name: string, options: Options) => CHECKS[what](io, name, options))
 }

@@ -2,6 +2,7 @@ import { Argument, type Command, Option } from 'commander'
 import type { Topology } from '@drover/protocol'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
+import { dialPorts, differs } from '../dial-ports.ts'
 import type { Io } from '../io.ts'
 import { certificateListing, certificateRows } from '../render/certificates.ts'
 import { membersText } from '../render/etcd.ts'
@@ -16,7 +17,7 @@ import {
   type TokenShown,
 } from '../render/listings.ts'
 import { listText, type Output, OUTPUTS } from '../render/output.ts'
-import { portsText } from '../render/ports.ts'
+import { DIALLED_LISTING, portsText } from '../render/ports.ts'
 import { topologyText } from '../render/topology.ts'
 import { topologySvg } from '../render/topology-svg.ts'
 import { versionListing } from '../render/versions.ts'
@@ -25,7 +26,7 @@ import { nameArgument } from './describe.ts'
 /** What is listed: of one cluster, and from where, as far as that was said. */
 type Asked = { readonly cluster?: string | undefined; readonly from?: string | undefined }
 
-type Options = { readonly output: Output | 'svg'; readonly from?: string }
+type Options = { readonly output: Output | 'svg'; readonly from?: string; readonly dial?: true }
 
 const oneCluster = (what: string, cluster: string | undefined): string => {
   if (cluster === undefined) throw new CliError(2, `which cluster? drover get ${what} CLUSTER`)
@@ -87,6 +88,23 @@ const LISTS: Readonly<Record<string, (io: Io, output: Output, asked: Asked) => P
   },
 }
 
+const showDialled = async (io: Io, output: Output, { cluster, from }: Asked): Promise<void> => {
+  if (from === undefined)
+    throw new CliError(
+      2,
+      '--dial needs the address that the hosts see of this machine: drover get ports CLUSTER --from ADDRESS --dial',
+    )
+  const asked = await io
+    .client()
+    .call('cluster.ports', { params: { name: oneCluster('ports', cluster) }, query: { from } })
+  const dialled = await dialPorts(io, await topologyOf(io, cluster), asked)
+  io.out(listText(dialled, DIALLED_LISTING, output))
+  if (dialled.some(differs))
+    throw new CliError(3, "some ports aren't as declared", {
+      remedy: `Check that the hosts see this machine as ${from}, and look for another firewall on the way.`,
+    })
+}
+
 /** All tokens, with whose they are where they are a person's. */
 const tokensOf = async (io: Io): Promise<readonly TokenShown[]> => {
   const client = io.client()
@@ -112,6 +130,16 @@ const OF_CLUSTER: readonly string[] = [
   'versions',
 ]
 
+/** What was given that this list doesn't take. */
+const refuseOthers = (what: string, cluster: string | undefined, { from, dial }: Options): void => {
+  if (cluster !== undefined && !OF_CLUSTER.includes(what))
+    throw new CliError(2, `unexpected argument ${JSON.stringify(cluster)}; use: drover get ${what}`)
+  if (from !== undefined && what !== 'ports')
+    throw new CliError(2, `--from is only for ports: drover get ports CLUSTER --from ${from}`)
+  if (dial === true && what !== 'ports')
+    throw new CliError(2, '--dial is only for ports: drover get ports CLUSTER --from ADDRESS --dial')
+}
+
 /** `drover get WHAT [CLUSTER] [-o …]` */
 export const get: CliCommand = (program: Command, io) => {
   program
@@ -131,16 +159,21 @@ export const get: CliCommand = (program: Command, io) => {
         .default('table'),
     )
     .option('--from <address>', 'only ports that can be reached from there (ports)')
+    .option(
+      '--dial',
+      'connect to each TCP port from here, the address of --from; exit code 3 where one differs (ports)',
+    )
     .addHelpText(
       'after',
       '\nExample: drover get hosts -o wide\n         drover get ports home --from 203.0.113.7',
     )
-    .action(async (what: string, cluster: string | undefined, { output, from }: Options) => {
-      if (cluster !== undefined && !OF_CLUSTER.includes(what))
-        throw new CliError(2, `unexpected argument ${JSON.stringify(cluster)}; use: drover get ${what}`)
-      if (from !== undefined && what !== 'ports')
-        throw new CliError(2, `--from is only for ports: drover get ports CLUSTER --from ${from}`)
-      if (output !== 'svg') return io.out((await LISTS[what]?.(io, output, { cluster, from })) ?? '')
+    .action(async (what: string, cluster: string | undefined, options: Options) => {
+      const { output, from } = options
+      refuseOthers(what, cluster, options)
+      if (output !== 'svg')
+        return options.dial === true
+          ? showDialled(io, output, { cluster, from })
+          : io.out((await LISTS[what]?.(io, output, { cluster, from })) ?? '')
       if (what !== 'topology')
         throw new CliError(2, '-o svg is only for a topology: drover get topology CLUSTER -o svg')
       return io.out(topologySvg(await topologyOf(io, cluster)))

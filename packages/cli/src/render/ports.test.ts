@@ -28,9 +28,9 @@ const ports: PortsShown = {
 describe('open ports', () => {
   it('are a list, and what holds of the others', () =>
     expect(portsText(ports, 'table')).toMatchInlineSnapshot(`
-      "ON       PORTS           FROM     FOR   IN FORCE
-      servers  2379, 2380/tcp  servers  etcd  on 2 of 3
-      node-1   8000-8100/udp   anyone   x     on 2 of 3
+      "ON       PORTS           FROM     FOR   IN FORCE   MEASURED
+      servers  2379, 2380/tcp  servers  etcd  on 2 of 3  -
+      node-1   8000-8100/udp   anyone   x     on 2 of 3  -
 
       Admins come from 203.0.113.0/24.
       All other ports are closed.

@@ -1,5 +1,6 @@
 import type { PortsShown } from '@drover/protocol'
 import { cleanText } from '../clean-text.ts'
+import { type DialledPort, differs } from '../dial-ports.ts'
 import { jsonText, yamlText } from './machine.ts'
 import { type Listing, listText, type Output } from './output.ts'
 
@@ -10,6 +11,9 @@ const portsOf = ({ ports, proto }: Opening): string => `${ports.join(', ')}/${pr
 const inForce = ({ inForce: some, hosts }: Opening): string =>
   some === null ? '-' : `on ${String(some)} of ${String(hosts)}`
 
+const measuredText = ({ measured }: Opening): string =>
+  measured === undefined ? '-' : `reached on ${String(measured.reached)} of ${String(measured.tried)} paths`
+
 const LISTING: Listing<Opening> = {
   name: portsOf,
   none: 'No port.',
@@ -19,6 +23,7 @@ const LISTING: Listing<Opening> = {
     ['FROM', ({ from }) => from],
     ['FOR', (opening) => opening.for],
     ['IN FORCE', inForce],
+    ['MEASURED', measuredText],
   ],
   wide: [],
 }
@@ -49,4 +54,19 @@ export const portsText = (shown: PortsShown, output: Output): string => {
   if (output === 'yaml') return yamlText(shown)
   const list = listText(shown.openings, LISTING, output)
   return output === 'name' ? list : cleanText(`${list}\n${askedText(shown)}${restText(shown)}`)
+}
+
+/** Ports that were dialled from here, each as declared and as measured. */
+export const DIALLED_LISTING: Listing<DialledPort> = {
+  name: ({ ip, port }) => `${ip}:${String(port)}`,
+  none: 'No port.',
+  columns: [
+    ['HOST', ({ host }) => host],
+    ['ADDRESS', ({ ip }) => ip],
+    ['PORT', ({ port }) => `${String(port)}/tcp`],
+    ['FOR', (one) => one.for],
+    ['DECLARED', ({ declared }) => declared],
+    ['MEASURED', (one) => (differs(one) ? `${one.measured}  DIFFERS` : one.measured)],
+  ],
+  wide: [],
 }

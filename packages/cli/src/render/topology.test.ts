@@ -4,7 +4,17 @@ import { createFakeIo } from '@drover/test/kit/cli/fake-io.ts'
 import { expect, it } from 'vitest'
 import { runCli } from '../program.ts'
 
-const link = { use: 'node', iface: 'eth0', ip: '10.0.0.11', network: '10.0.0.0/24', mtu: 1500 } as const
+const link = {
+  use: 'node',
+  iface: 'eth0',
+  ip: '10.0.0.11',
+  network: '10.0.0.0/24',
+  mtu: 1500,
+  kind: null,
+  gateway: '10.0.0.1',
+  why: 'one uses 10.0.0.11',
+  rejected: [{ iface: 'wg0', ip: '10.9.0.1', why: 'a tunnel' }],
+} satisfies Topology['hosts'][number]['links'][number]
 const opening = { host: null, proto: 'tcp', for: '', hosts: 1, inForce: 1 } as const
 const TOPOLOGY: Topology = {
   cluster: CLUSTER.name,
@@ -43,7 +53,7 @@ const wordsIn = (svg: string): readonly string[] => svg.match(/(?<=>)[^<]+(?=<\/
 
 it('lists each interface, and names an address that its host has lost', async () => {
   expect(await got('table')).toMatch(
-    /^one +server +node +eth0 +10\.0\.0\.11 +10\.0\.0\.0\/24 +1500\ntwo .* not on the host now/m,
+    /^one +server +node +eth0 +10\.0\.0\.11 +10\.0\.0\.0\/24 +1500 +10\.0\.0\.1\ntwo .* not on the host now/m,
   )
   expect(JSON.parse(await got('json'))).toEqual(TOPOLOGY)
 })
@@ -82,4 +92,33 @@ it('draws a fleet by its first hosts', async () => {
 it('draws nothing else', async () => {
   const io = createFakeIo()
   expect([await runCli(['get', 'hosts', '-o', 'svg'], io), io.sent]).toEqual([2, []])
+})
+
+it('says why each address was taken, and why not the others, if wide', async () => {
+  expect(await got('wide')).toContain('one uses 10.0.0.11\n  not 10.9.0.1 on wg0: a tunnel\n')
+  expect(await got('table')).not.toContain('wg0')
+})
+
+it('dials the ports of each host, and fails where one that is closed to this machine answers', async () => {
+  const asked = { ...TOPOLOGY.ports, openings: TOPOLOGY.ports.openings.slice(0, 1) }
+  const io = createFakeIo({
+    answers: {
+      'GET /api/v1/clusters/home/topology': TOPOLOGY,
+      'GET /api/v1/clusters/home/ports?from=192.0.2.9': asked,
+    },
+  })
+  const dial: typeof io.dial = async ({ ip, port }) => ({
+    outcome: port < 1_000 && ip === '10.0.0.12' ? 'open' : 'timeout',
+    connectUs: null,
+  })
+  expect(await runCli(['get', 'ports', 'home', '--from', '192.0.2.9', '--dial'], { ...io, dial })).toBe(3)
+  expect(io.said.out.split('\n').map((line) => line.replaceAll(/ +/g, ' '))).toEqual([
+    'HOST ADDRESS PORT FOR DECLARED MEASURED',
+    'one 10.0.0.11 22/tcp closed silent',
+    'one 10.0.0.11 8443/tcp closed silent',
+    'two 10.0.0.12 22/tcp closed open DIFFERS',
+    'two 10.0.0.12 80/tcp open open',
+    'two 10.0.0.12 443/tcp open open',
+    '',
+  ])
 })

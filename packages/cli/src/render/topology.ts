@@ -12,25 +12,35 @@ export const rangesOf = ({ vip, pools, pods, services }: Topology): readonly str
   `Services ${services}`,
 ]
 
-/** A line for each interface that a cluster uses; JSON and YAML hold everything. */
+const evidenceOf = ({ hosts }: Topology): string =>
+  hosts
+    .flatMap(({ links }) => links)
+    .map(
+      ({ why, rejected }) =>
+        `${why}\n${rejected.map((one) => `  not ${one.ip} on ${one.iface}: ${one.why}\n`).join('')}\n`,
+    )
+    .join('')
+
+/** A line for each interface that a cluster uses, and if wide why that one; JSON and YAML hold everything. */
 export const topologyText = (topology: Topology, output: Output): string => {
   if (output === 'json') return jsonText(topology)
   if (output === 'yaml') return yamlText(topology)
   const { hosts, cluster } = topology
   if (output === 'name') return hosts.map(({ name }) => `${name}\n`).join('')
   const rows = hosts.flatMap(({ name, role, links }) =>
-    links.map(({ use, iface, ip, network, mtu }) => [
+    links.map(({ use, iface, ip, network, mtu, kind, gateway }) => [
       name,
       role,
       use,
-      iface,
+      kind === null ? iface : `${iface} (${kind})`,
       ip,
       network ?? 'not on the host now',
       String(mtu ?? '-'),
+      gateway ?? '-',
     ]),
   )
-  const list = table(['HOST', 'ROLE', 'USE', 'INTERFACE', 'ADDRESS', 'NETWORK', 'MTU'], rows)
+  const list = table(['HOST', 'ROLE', 'USE', 'INTERFACE', 'ADDRESS', 'NETWORK', 'MTU', 'GATEWAY'], rows)
   return cleanText(
-    `${list}\nAlso: ${rangesOf(topology).join(', ')}.\nAs a picture, with who reaches what: drover get topology ${cluster} -o svg > ${cluster}.svg\n`,
+    `${list}\n${output === 'wide' ? evidenceOf(topology) : ''}Also: ${rangesOf(topology).join(', ')}.\nAs a picture, with who reaches what: drover get topology ${cluster} -o svg > ${cluster}.svg\n`,
   )
 }

@@ -1,4 +1,4 @@
-import { createTokenBucket, type TokenBucket } from '@drover/protocol'
+import { createTokenBucket, type TokenBucket } from '@drover/protocol/wire'
 import type { Budget } from './limits.ts'
 import { RateError } from './rate-error.ts'
 

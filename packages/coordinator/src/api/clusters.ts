@@ -1,6 +1,7 @@
 import { DroverError } from '@drover/protocol'
 import type { Context } from '../context.ts'
 import { inPieces } from '../in-pieces.ts'
+import { checkNetwork, findBlockedJoins } from '../intake/check-network.ts'
 import { logsAsked, membersWith, searchLogs } from '../intake/search-logs.ts'
 import { specOfRunning } from '../loop/adoption.ts'
 import { awaitOrders } from '../loop/await-orders.ts'
@@ -8,7 +9,7 @@ import { lookAgain } from '../loop/look-again.ts'
 import { measureRoundTrips } from '../loop/measure-round-trips.ts'
 import { askOfReturned } from '../loop/ask-of-returned.ts'
 import { findUsedAddresses } from '../loop/find-used-addresses.ts'
-import { makeForecast } from '../loop/make-forecast.ts'
+import { draft, makeForecast } from '../loop/make-forecast.ts'
 import { readSpec } from '../loop/read-spec.ts'
 import { askRotation } from '../loop/rotate.ts'
 import { askDeletion, askKubeconfig, showRequest } from '../loop/requests.ts'
@@ -17,6 +18,7 @@ import { showPorts } from '../show/ports.ts'
 import { showTopology } from '../show/topology.ts'
 import { showCluster } from '../show/cluster.ts'
 import { showKnownCluster } from '../show/known-clusters.ts'
+import { showFinding } from '../show/wait.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import { readPendingForecasts } from '../store/forecasts.ts'
 import { FaultsError } from './error-handler.ts'
@@ -48,6 +50,16 @@ export const clusters: Handlers<'cluster'> = {
   'cluster.topology': async (context, { params }) =>
     showTopology(context.world, foundCluster(context, params.name)),
 
+  'cluster.check-network': async (context, { params }) => {
+    const cluster = foundCluster(context, params.name)
+    const { findings, ...checked } = await checkNetwork(context, cluster)
+    return {
+      cluster: cluster.spec.cluster,
+      ...checked,
+      findings: findings.map((one) => showFinding(context.world, one)),
+    }
+  },
+
   'cluster.component': async (context, { params: { name, component }, query }) =>
     searchLogs(
       context,
@@ -70,8 +82,9 @@ export const clusters: Handlers<'cluster'> = {
       )
     // free hosts are no business of a token for one cluster
     const among = principal.cluster === null ? 'all' : 'members'
-    const [used] = await Promise.all([
+    const [used, blocked] = await Promise.all([
       findUsedAddresses(context, spec, among),
+      isAdoption ? [] : findBlockedJoins(context, spec, draft(context, spec, among)),
       lookAgain(context, spec, among),
       measureRoundTrips(context, spec, among),
       awaitOrders(context, spec.cluster),
@@ -80,7 +93,16 @@ export const clusters: Handlers<'cluster'> = {
       context,
       await makeForecast(
         context,
-        { spec, by: principal.name, from: ip, among, notes: [...notes, ...used], versionWord, isAdoption },
+        {
+          spec,
+          by: principal.name,
+          from: ip,
+          among,
+          notes: [...notes, ...used, ...blocked],
+          versionWord,
+          isAdoption,
+          followsAddresses: true,
+        },
         askOfReturned(context.world, spec.cluster),
       ),
     )

@@ -1,4 +1,5 @@
-import type { Rate, RateClass } from '@drover/protocol'
+import type { RateClass } from '@drover/protocol'
+import type { Rate } from '@drover/protocol/wire'
 import type { ConnectionLimits } from './connections.ts'
 
 /** A budget, and what it is in words. */

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { BARE_TOLD, type HelloFacts, type JoinTokenBody } from '@drover/protocol'
+import { BARE_TOLD, type JoinTokenBody } from '@drover/protocol'
+import type { HelloFacts } from '@drover/protocol/wire'
 import { type Decision, type EnrolGreeting, parseToken } from '@drover/protocol/node'
 import { call, type TestAnswer } from '@drover/test/kit/coordinator/call.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'

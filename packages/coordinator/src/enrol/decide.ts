@@ -1,4 +1,5 @@
-import { DroverError, type HelloBody, type HostId, type Said, say, type Time } from '@drover/protocol'
+import { DroverError, type HostId, type Said, say, type Time } from '@drover/protocol'
+import type { HelloBody } from '@drover/protocol/wire'
 import type { Decide, Decision, EnrolGreeting, Greeting, ResumeGreeting } from '@drover/protocol/node'
 import { commit, commitTold } from '../commit.ts'
 import type { Context } from '../context.ts'

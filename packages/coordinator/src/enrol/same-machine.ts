@@ -1,4 +1,5 @@
-import { type HelloBody, type Said, say } from '@drover/protocol'
+import { type Said, say } from '@drover/protocol'
+import type { HelloBody } from '@drover/protocol/wire'
 import type { HostRow } from '../store/hosts.ts'
 
 /** The host name as a free name: lower case, without its domain, with a number where another host has it. */

@@ -1,4 +1,4 @@
-import { WIRE_LIMITS } from '@drover/protocol'
+import { WIRE_LIMITS } from '@drover/protocol/wire'
 
 /** Collects ids of messages that are safely stored and hands them on together, at the end of the turn. */
 export type Acknowledger = { add: (id: string) => void }

@@ -1,4 +1,4 @@
-import { createTokenBucket, type TokenBucket } from '@drover/protocol'
+import { createTokenBucket, type TokenBucket } from '@drover/protocol/wire'
 import type { HubPolicy } from './policy.ts'
 
 /** Counts of what has not proved itself yet, per address and in all. */

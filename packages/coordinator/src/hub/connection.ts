@@ -1,5 +1,5 @@
 import type { RawData, WebSocket } from 'ws'
-import { CLOSE } from '@drover/protocol'
+import { CLOSE } from '@drover/protocol/wire'
 import type { Admitted } from '@drover/protocol/node'
 import { greet, type GreetingContext } from './greeting.ts'
 import { createSession, type OpenSession, type SessionContext } from './session.ts'

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import { CLOSE } from '@drover/protocol'
+import { CLOSE } from '@drover/protocol/wire'
 import {
   createServerHandshake,
   type Admitted,

@@ -1,6 +1,6 @@
 import type { IncomingMessage, Server } from 'node:http'
 import type { Duplex } from 'node:stream'
-import { BODY_LIMITS, SUBPROTOCOL, WIRE_LIMITS, type CloseCode } from '@drover/protocol'
+import { BODY_LIMITS, SUBPROTOCOL, WIRE_LIMITS, type CloseCode } from '@drover/protocol/wire'
 import type { Decide, Decision } from '@drover/protocol/node'
 import { WebSocketServer, type WebSocket } from 'ws'
 import { addressKey } from './address-key.ts'

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import { CLOSE } from '@drover/protocol'
+import { CLOSE } from '@drover/protocol/wire'
 import { jsonBytes, type FrameChannel, type FrameContent } from '@drover/protocol/node'
 import { WebSocket } from 'ws'
 

@@ -1,4 +1,4 @@
-import { BODY_LIMITS, SESSION_TIMES, type MessageClass, type Rate } from '@drover/protocol'
+import { BODY_LIMITS, SESSION_TIMES, type MessageClass, type Rate } from '@drover/protocol/wire'
 
 /** Numbers that keep one host, one address or one stranger from using up the coordinator. Times in ms. */
 export type HubPolicy = {

@@ -1,4 +1,4 @@
-import { createTokenBucket } from '@drover/protocol'
+import { createTokenBucket } from '@drover/protocol/wire'
 import type { HubPolicy } from './policy.ts'
 
 /** How fast one host may talk; times are milliseconds of a monotonic clock. */

@@ -1,4 +1,4 @@
-import { CLOSE } from '@drover/protocol'
+import { CLOSE } from '@drover/protocol/wire'
 import { addressKey } from './address-key.ts'
 import type { Admission } from './admission.ts'
 import type { OpenSession } from './session.ts'

@@ -1,4 +1,4 @@
-import { ackBodySchema, byeBodySchema, CLOSE, type CloseCode } from '@drover/protocol'
+import { ackBodySchema, byeBodySchema, CLOSE, type CloseCode } from '@drover/protocol/wire'
 import {
   createFrameChannel,
   readJsonAs,

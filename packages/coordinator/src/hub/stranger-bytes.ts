@@ -1,5 +1,5 @@
 import type { Duplex } from 'node:stream'
-import { HELLO_OFFSETS, SIGNATURE_LENGTH, WIRE_LIMITS } from '@drover/protocol'
+import { HELLO_OFFSETS, SIGNATURE_LENGTH, WIRE_LIMITS } from '@drover/protocol/wire'
 
 /** Bytes that HELLO and its framing can take at most, with room for a close frame. */
 const MOST = HELLO_OFFSETS.body + WIRE_LIMITS.helloBody + 2 * SIGNATURE_LENGTH + 1_024

@@ -1,4 +1,4 @@
-import type { CloseCode, HelloBody, NodeState, RefuseCode } from '@drover/protocol'
+import type { CloseCode, HelloBody, NodeState, RefuseCode } from '@drover/protocol/wire'
 import type { Decide, ServerIdentity, SessionOffer } from '@drover/protocol/node'
 import type * as z from 'zod'
 import type { HubPolicy } from './policy.ts'

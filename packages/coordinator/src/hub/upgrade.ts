@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http'
-import { AGENT_PATH, SUBPROTOCOL } from '@drover/protocol'
+import { AGENT_PATH, SUBPROTOCOL } from '@drover/protocol/wire'
 import { MAX_HEADERS } from './policy.ts'
 
 /** HTTP status that refuses an upgrade. */

@@ -17,7 +17,7 @@ import type { HostRow, StoredFacts } from '../store/hosts.ts'
 import { takeTold } from '../store-told.ts'
 import { forgetOrders, patchWorld } from '../world/patch-world.ts'
 import { clusterOf, isHeard } from '../world/world.ts'
-import { takeLogPart } from './ask-for-logs.ts'
+import { takeAnswer } from './ask-host.ts'
 import { gatherNodes, type NodesGathered } from './gather-nodes.ts'
 import { takeReport } from './take-report.ts'
 
@@ -43,8 +43,11 @@ export const createHandlers = (context: Context): HubHandlers<typeof TO_COORDINA
         await takeRoundTrips(context, session.nodeId as HostId, body)
         takeDialled(context, session.nodeId as HostId, body)
       }),
-    'logs.chunk': async (session, part) => takeLogPart(context, session.nodeId, { t: 'logs.chunk', part }),
-    'logs.found': async (session, part) => takeLogPart(context, session.nodeId, { t: 'logs.found', part }),
+    'logs.chunk': async (session, part) => takeAnswer(context, session.nodeId, { t: 'logs.chunk', part }),
+    'paths.listening': async (session, part) =>
+      takeAnswer(context, session.nodeId, { t: 'paths.listening', part }),
+    'paths.probed': async (session, part) => takeAnswer(context, session.nodeId, { t: 'paths.probed', part }),
+    'logs.found': async (session, part) => takeAnswer(context, session.nodeId, { t: 'logs.found', part }),
   }
 }
 

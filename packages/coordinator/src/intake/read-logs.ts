@@ -1,7 +1,7 @@
 import type { ForAgent } from '@drover/protocol'
 import type { Context } from '../context.ts'
 import type { HostRow } from '../store/hosts.ts'
-import { askForLogs } from './ask-for-logs.ts'
+import { askHost } from './ask-host.ts'
 
 /** Asks a host for the last lines of a unit and waits at most 10 s. */
 export const readLogs = async (
@@ -9,7 +9,7 @@ export const readLogs = async (
   { host, ...body }: { readonly host: HostRow } & Omit<ForAgent<'logs.read'>, 'id'>,
 ): Promise<string[]> => {
   const lines: string[] = []
-  return askForLogs(context, host, {
+  return askHost(context, host, {
     t: 'logs.read',
     body,
     take: (part) => {

@@ -98,7 +98,7 @@ describe.each(['agent', 'free host'] as const)('a lying %s', (who) => {
       } = await after(() => LYING_MESSAGES[name](coordinator, rogue))
       expect(afterwards).toEqual(before)
       expect(named).toEqual([])
-      const [re = ''] = coordinator.context.pendingLogs.keys()
+      const [re = ''] = coordinator.context.questions.keys()
       const session = coordinator.hub.session(rogue.victim.id)
       if (session === undefined) throw new Error('the victim is gone')
       await coordinator.handlers['logs.chunk'](

@@ -12,7 +12,7 @@ import { type HostLogs, type LogsAsked, mergeLogs } from '../core/logs/merge-log
 import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow } from '../store/hosts.ts'
 import { membersOf } from '../world/world.ts'
-import { askForLogs, LOGS_LIMIT_S } from './ask-for-logs.ts'
+import { askHost, ANSWER_LIMIT_S } from './ask-host.ts'
 
 /** What all hosts together may send, and one of them, in bytes: it is held until the last one has answered. */
 const [BYTES, BYTES_OF_ONE] = [33_554_432, 1_048_576]
@@ -37,7 +37,7 @@ const ofHost = async (
     return { host: host.name, missing: say('log.old', { host: host.name }) }
   const lines: LogLine[] = []
   try {
-    return await askForLogs(context, host, {
+    return await askHost(context, host, {
       t: 'logs.search',
       body: { component, sinceS: since, lines: most, bytes },
       take: (part): HostLogs | null => {
@@ -53,7 +53,7 @@ const ofHost = async (
 const whyNone = (error: unknown): Said => {
   const code = error instanceof DroverError ? error.code : null
   if (code === 'host.offline') return say('log.silent')
-  if (code === 'step.timeout') return say('log.late', { seconds: LOGS_LIMIT_S })
+  if (code === 'step.timeout') return say('log.late', { seconds: ANSWER_LIMIT_S })
   throw error
 }
 

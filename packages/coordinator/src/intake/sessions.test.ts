@@ -80,11 +80,8 @@ describe('the log of a host', () => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
     const before = vi.getTimerCount()
     const answer = await ask('GET /api/v1/hosts/node-2/logs')
-    expect([
-      answer.status,
-      answer.json['code'],
-      context.pendingLogs.size,
-      vi.getTimerCount() - before,
-    ]).toEqual([409, 'host.offline', 0, 0])
+    expect([answer.status, answer.json['code'], context.questions.size, vi.getTimerCount() - before]).toEqual(
+      [409, 'host.offline', 0, 0],
+    )
   })
 })

@@ -1,5 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
-import { CLOSE, type HostId, say } from '@drover/protocol'
+import { type HostId, say } from '@drover/protocol'
+import { CLOSE } from '@drover/protocol/wire'
 import { commitTold } from '../commit.ts'
 import type { Context } from '../context.ts'
 import { noteEpoch } from '../enrol/note-epoch.ts'

@@ -42,7 +42,6 @@ const followTrial = async (context: Context, input: PlanInput, member: Member): 
 const newTrial = (input: PlanInput, member: Member, wanted: Desired): Trial => ({
   cluster: input.spec.cluster,
   rules: wanted.rules,
-  ip: input.settled.node[member.id]?.ip ?? '',
   required: requiredPorts(input, member, wanted),
   asked: new Map(),
   witnessed: false,
@@ -125,16 +124,28 @@ const wayOf = (context: Context, of: OnTrial, witness: Witness): Way => {
   return ways.toSorted((a, b) => b.ports.length - a.ports.length)[0] ?? { witness, from: null, ports: [] }
 }
 
-const ask = (
-  context: Context,
-  { member, trial }: OnTrial,
-  about: { readonly way: Way; readonly again: boolean },
-): Asked => {
+/** Where the nodes have a network of their own, the address by which others come. */
+const outsideAddress = ({ input: { settled }, member }: OnTrial): string | undefined => {
+  const { outside = [] } = settled.firewall?.hosts[member.id] ?? {}
+  const own = member.measured?.value.addresses.find(
+    ({ iface, ip }) => outside.includes(iface) && !ip.startsWith('fe80:'),
+  )
+  return (settled.external?.[member.id] ?? own)?.ip
+}
+
+/** Whoever is no member may have no way into the nodes' network: the second try comes from outside. */
+const addressFor = (of: OnTrial, witness: Witness, again: boolean): string => {
+  const { node } = of.input.settled
+  const outside = again && !Object.hasOwn(node, witness) ? outsideAddress(of) : undefined
+  return outside ?? node[of.member.id]?.ip ?? ''
+}
+
+const ask = (context: Context, of: OnTrial, about: { readonly way: Way; readonly again: boolean }): Asked => {
   const { witness, from, ports } = about.way
-  const id = randomUUID()
-  if (witness === 'coordinator') dialHere(context, { id, host: member.id, ip: trial.ip, ports })
+  const [{ member }, id, ip] = [of, randomUUID(), addressFor(of, witness, about.again)]
+  if (witness === 'coordinator') dialHere(context, { id, host: member.id, ip, ports })
   else if (witness !== 'operator') {
-    const targets = ports.map((port) => ({ host: member.id, ip: trial.ip, port }))
+    const targets = ports.map((port) => ({ host: member.id, ip, port }))
     context
       .hub()
       .session(witness)
@@ -143,7 +154,7 @@ const ask = (
         context.log.warn({ host: witness, error }, "couldn't ask a host to test the new firewall rules")
       })
   }
-  return { id, at: context.now(), ports, again: about.again, reached: null }
+  return { id, at: context.now(), ip, ports, again: about.again, reached: null }
 }
 
 /** The coordinator is a witness too; it dials while other work goes on. */

@@ -43,6 +43,8 @@ export type ForecastAsked = {
   readonly among?: Among
   /** The k3s that runs on its hosts is to be taken over. */
   readonly isAdoption?: boolean
+  /** A person applies the spec: a member that has lost its address may get another one. */
+  readonly followsAddresses?: true
   /** What is known of the spec's text. */
   readonly notes?: readonly Finding[]
   /** The word by which the spec names its release; null or absent: it has a tag. */
@@ -69,6 +71,7 @@ export const settleNow = async (
     previous: previous ?? cluster?.settled ?? null,
     ...(cluster === undefined ? {} : { approved: cluster.spec }),
     ...(about.isAdoption === true ? { isAdoption: true } : {}),
+    followsAddresses: about.followsAddresses,
   })
   return {
     ...result,
@@ -141,6 +144,7 @@ export const draft = (context: Context, spec: ClusterSpec, among: Among = 'all')
   const cluster = context.world.clusters.get(spec.cluster)
   return settle({
     ...unsettled(context, { spec, among, artifacts: {} }),
+    followsAddresses: true,
     incarnation: cluster?.settled.incarnation ?? 1,
     previous: cluster?.settled ?? null,
     ...(cluster === undefined ? {} : { approved: cluster.spec }),

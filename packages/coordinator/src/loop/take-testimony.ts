@@ -25,7 +25,7 @@ export const takeTestimony = async (context: Context, witness: Witness, told: To
       )
     const heard: Trial = {
       ...trial,
-      asked: new Map([...trial.asked, [witness, answered(asked, { host, trial, told })]]),
+      asked: new Map([...trial.asked, [witness, answered(asked, { host, told })]]),
     }
     context.world.trials.set(host, heard)
     context.wake(trial.cluster)
@@ -35,12 +35,9 @@ export const takeTestimony = async (context: Context, witness: Witness, told: To
 }
 
 /** A port that was not reached is asked for once more: a busy machine drops a connection now and then. */
-const answered = (
-  asked: Asked,
-  of: { readonly host: HostId; readonly trial: Trial; readonly told: Told },
-): Asked => {
+const answered = (asked: Asked, of: { readonly host: HostId; readonly told: Told }): Asked => {
   const results = of.told.results.filter(
-    (result) => result.host === of.host && result.ip === of.trial.ip && isReached(result),
+    (result) => result.host === of.host && result.ip === asked.ip && isReached(result),
   )
   const reached = asked.ports.filter((port) => results.some((result) => result.port === port))
   return reached.length < asked.ports.length && !asked.again ? { ...asked, id: null } : { ...asked, reached }

@@ -14,6 +14,7 @@ const sourcesOf = (world: World, cluster: ClusterRow, { pending }: About): reado
   world.plans.get(cluster.name),
   world.waiting.get(cluster.name),
   world.runs.get(cluster.name),
+  world.networkChecks.get(cluster.name),
   world.unable.get(aloneKey('catch-up', cluster.name)),
   world.unable.get(aloneKey('renewal', cluster.name)),
   ...Object.keys(cluster.settled.lost ?? {}).flatMap((id) => [

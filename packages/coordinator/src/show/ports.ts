@@ -2,6 +2,7 @@ import {
   canonicalAddress,
   holds,
   type HostId,
+  type NetworkPath,
   parseCidr,
   type PortsShown,
   render,
@@ -10,9 +11,10 @@ import {
   SOURCES,
 } from '@drover/protocol'
 import type { Opening } from '../core/planner/firewall/cluster-ports.ts'
-import { coordinatorOpenings, openingsOf } from '../core/planner/firewall/openings.ts'
+import { hostOpenings, openingsOf } from '../core/planner/firewall/openings.ts'
 import { desiredFirewall, settledMembers } from '../core/planner/firewall/ruleset.ts'
 import type { ClusterRow } from '../store/clusters.ts'
+import { nameOf } from '../world/name-of.ts'
 import { ownOf } from '../world/view.ts'
 import type { World } from '../world/world.ts'
 
@@ -74,13 +76,36 @@ const openingsIn = (
     ...byRole(cluster).map(([on, one]) => ({ on, host: null, one, ids: ids[on] })),
     ...idsOf(cluster).flatMap((id) => {
       const host = world.hosts.get(id)?.name ?? id
-      const coordinator = guarded[id]?.coordinator ?? null
-      return coordinator === null
+      const own = guarded[id]
+      return own === undefined
         ? []
-        : coordinatorOpenings(coordinator, host).map((one) => ({ on: 'one' as const, host, one, ids: [id] }))
+        : hostOpenings(own, host).map((one) => ({ on: 'one' as const, host, one, ids: [id] }))
     }),
   ]
 }
+
+/** On how many of the paths to these hosts the ports were reached; nothing where none of them was tried. */
+const measuredOf = (
+  paths: readonly NetworkPath[],
+  { from, proto, ports, why }: Opening,
+  hosts: ReadonlySet<string>,
+): Pick<Shown, 'measured'> => {
+  if (from !== 'nodes' && from !== 'servers') return {}
+  const results = paths
+    .filter(({ to }) => hosts.has(to))
+    .flatMap((path) => {
+      const own = path.ports.filter((one) => one.proto === proto && ports.includes(one.port))
+      if (own.length > 0) return [own.every(({ state }) => state === 'open' || state === 'reached')]
+      return why.code === 'port.overlay' && path.overlay !== null ? [path.overlay.pathMtu > 0] : []
+    })
+  return results.length === 0
+    ? {}
+    : { measured: { tried: results.length, reached: results.filter(Boolean).length } }
+}
+
+const hasOutside = ({ spec, settled }: ClusterRow): boolean =>
+  spec.network.external !== undefined ||
+  Object.values(settled.firewall?.hosts ?? {}).some(({ outside }) => outside !== undefined)
 
 /**
  * Which ports of a cluster's hosts are open to whom, and what for; from one address alone where that is
@@ -90,11 +115,14 @@ export const showPorts = (world: World, cluster: ClusterRow, from?: string): Por
   const { spec } = cluster
   const closed = spec.firewall !== undefined
   const is = from === undefined ? SOURCES : whoIs(cluster, from)
+  const checked = world.networkChecks.get(cluster.name)
+  const paths = checked?.paths ?? []
   return {
     cluster: spec.cluster,
+    ...(checked === undefined ? {} : { measuredAt: checked.at }),
     closed,
     admins: spec.firewall?.admins ?? [],
-    outside: closed && spec.network.external !== undefined,
+    outside: closed && hasOutside(cluster),
     asked: from === undefined ? null : { address: from, is: [...is] },
     openings: openingsIn(world, cluster)
       .filter(({ one }) => is.includes(one.from))
@@ -107,6 +135,7 @@ export const showPorts = (world: World, cluster: ClusterRow, from?: string): Por
         for: render(one.why),
         hosts: ids.length,
         inForce: closed ? ids.filter((id) => isInForce(world, cluster, id)).length : null,
+        ...measuredOf(paths, one, new Set(ids.map((id) => nameOf(world, id)))),
       })),
   }
 }

@@ -76,5 +76,5 @@ const dialsOf = ({ trials }: World, cluster: string): DialShown[] =>
     const asked = trial.cluster === cluster ? trial.asked.get('operator') : undefined
     return asked === undefined || asked.id === null || asked.reached !== null
       ? []
-      : [{ id: asked.id, host, ip: trial.ip, ports: [...asked.ports] }]
+      : [{ id: asked.id, host, ip: asked.ip, ports: [...asked.ports] }]
   })

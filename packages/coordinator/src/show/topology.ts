@@ -1,25 +1,75 @@
-import { byName, parseCidr, renderAddress, type Topology } from '@drover/protocol'
+import {
+  byName,
+  type NetworkSection,
+  parseCidr,
+  render,
+  renderAddress,
+  say,
+  type Topology,
+} from '@drover/protocol'
+import { weighAddresses } from '../core/planner/settle/address.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow } from '../store/hosts.ts'
 import { membersOf, type World } from '../world/world.ts'
 import { showPorts } from './ports.ts'
 
 type Link = Topology['hosts'][number]['links'][number]
+type Place = Pick<Link, 'ip' | 'iface'>
 
-/** What was settled for a use, with what the host says of that interface now. */
-const linksOf = (
-  { inventory }: HostRow,
-  use: Link['use'],
-  place?: Pick<Link, 'ip' | 'iface'>,
-): readonly Link[] => {
-  if (place === undefined) return []
-  const { ip, iface } = place
-  const nic = inventory.sections.network?.nics.find(({ name }) => name === iface)
-  const own = nic?.addresses.find((address) => address.ip === ip)
-  const cidr = own === undefined ? null : parseCidr(`${ip}/${String(own.prefix)}`)
-  const network = cidr === null ? null : `${renderAddress(cidr.family, cidr.base)}/${String(cidr.prefix)}`
-  return [{ use, iface, ip, network, mtu: nic?.mtu ?? null }]
+const MOST_REJECTED = 32
+const NO_NETWORK: NetworkSection = { nics: [], routes: [], defaultRoute: null }
+
+/** What the host says of an interface now. */
+const interfaceOf = (
+  { nics, routes }: NetworkSection,
+  { ip, iface }: Place,
+): Pick<Link, 'network' | 'mtu' | 'kind' | 'gateway'> => {
+  const { addresses = [], mtu = null, kind = null, vpn } = nics.find(({ name }) => name === iface) ?? {}
+  const cidr = parseCidr(`${ip}/${String(addresses.find((address) => address.ip === ip)?.prefix)}`)
+  const [route] = routes
+    .filter(
+      ({ dst, dev, via }) => dst === 'default' && dev === iface && via?.includes(':') === ip.includes(':'),
+    )
+    .toSorted((a, b) => a.metric - b.metric)
+  return {
+    network: cidr === null ? null : `${renderAddress(cidr.family, cidr.base)}/${String(cidr.prefix)}`,
+    mtu,
+    kind: vpn === undefined ? kind : 'vpn',
+    gateway: route?.via ?? null,
+  }
 }
+
+const rejectedOf = (
+  { nics, defaultRoute }: NetworkSection,
+  network: string | undefined,
+  { ip: own }: Place,
+): Link['rejected'] =>
+  weighAddresses(
+    { addresses: nics.flatMap((nic) => nic.addresses), defaultInterface: defaultRoute?.iface ?? null },
+    { network, family: own.includes(':') ? 6 : 4 },
+  )
+    .filter(({ ip }) => ip !== own)
+    .slice(0, MOST_REJECTED)
+    .map(({ iface, ip, against }) => ({ iface, ip, why: render(against ?? say('unfit.second')) }))
+
+/** What was settled for each use, with the evidence. */
+const linksOf = ({ spec, settled }: ClusterRow, { id, name, inventory }: HostRow): Link[] =>
+  (['node', 'external'] as const).flatMap((use) => {
+    const place = settled[use]?.[id]
+    if (place === undefined) return []
+    const network = inventory.sections.network ?? NO_NETWORK
+    const said = settled.why.find(({ args }) => args['ip'] === place.ip && args['host'] === name)
+    const why = render(said ?? say('address.found'))
+    return [
+      {
+        use,
+        ...place,
+        ...interfaceOf(network, place),
+        why,
+        rejected: rejectedOf(network, spec.network[use], place),
+      },
+    ]
+  })
 
 /** The hosts of a cluster in their networks, as approved. */
 export const showTopology = (world: World, cluster: ClusterRow): Topology => {
@@ -27,10 +77,7 @@ export const showTopology = (world: World, cluster: ClusterRow): Topology => {
   const hosts = membersOf(world, settled.roles).map((host) => ({
     name: host.name,
     role: settled.roles[host.id] ?? 'agent',
-    links: [
-      ...linksOf(host, 'node', settled.node[host.id]),
-      ...linksOf(host, 'external', settled.external?.[host.id]),
-    ],
+    links: linksOf(cluster, host),
   }))
   return {
     cluster: spec.cluster,

@@ -68,7 +68,7 @@ const found = (given: Given): readonly (readonly [string, object])[] => {
   const cluster = {
     name: 'home',
     createdAt: NOON - 48 * HOUR,
-    settled: { roles: { [ONE]: 'server', [TWO]: 'agent' } },
+    settled: { roles: { [ONE]: 'server', [TWO]: 'agent' }, node: {} },
     spec: {
       snapshots: given.snapshots ?? { schedule: '0 */6 * * *', timeZone: 'UTC', keep: 3 },
       servers: { count: 3 },

@@ -2,6 +2,7 @@ import type { Cluster, Finding } from '@drover/protocol'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { World } from '../world/world.ts'
 import { findLateAddons } from './addons.ts'
+import { findBlockedPaths } from './blocked-paths.ts'
 import { findBlockedRepairs } from './blocked-repairs.ts'
 import { findDeadNodes } from './dead-nodes.ts'
 import { findEndingCertificates } from './ending-certificates.ts'
@@ -13,6 +14,7 @@ import { findFlappingHosts } from './flapping-hosts.ts'
 import { findFullRunFolders } from './full-run-folders.ts'
 import { findLatePods } from './late-pods.ts'
 import { findLateSnapshot } from './late-snapshot.ts'
+import { findLostAddresses } from './lost-addresses.ts'
 import { findLostQuorum } from './lost-quorum.ts'
 import { findMissedTurns } from './missed-turns.ts'
 import { findMissingServers } from './missing-servers.ts'
@@ -38,6 +40,8 @@ export const findWhatComes = (
     ...blocked,
     ...findSparedHosts(world, cluster, now),
     ...findMissedTurns(world, cluster),
+    ...findLostAddresses(world, cluster),
+    ...findBlockedPaths(world, cluster),
     ...findLatePods(world, cluster),
     ...findFlappingHosts(world, cluster, now),
     ...missed,

@@ -1,5 +1,17 @@
-import type { Fact, Measured, NodeSeen, Time } from '@drover/protocol'
+import type { Fact, Measured, NetworkSection, NodeSeen, Time } from '@drover/protocol'
 import type { StoredInventory } from '../store/hosts.ts'
+
+const waysOut = ({
+  nics,
+  defaultRoute,
+}: NetworkSection): Pick<Measured, 'defaultInterface' | 'defaultEvidence' | 'vpns'> => {
+  const vpns = nics.flatMap(({ name, vpn }) => (vpn === undefined ? [] : [{ iface: name, ...vpn }]))
+  return {
+    defaultInterface: defaultRoute?.iface ?? null,
+    ...(defaultRoute === null ? {} : { defaultEvidence: defaultRoute.evidence }),
+    ...(vpns.length === 0 ? {} : { vpns }),
+  }
+}
 
 /** The compact digest that rules read, as old as its oldest section; null until every section has been seen. */
 export const measuredOf = (inventory: StoredInventory, clockOffsetMs: number): Fact<Measured> | null => {
@@ -12,8 +24,7 @@ export const measuredOf = (inventory: StoredInventory, clockOffsetMs: number): F
     fsyncP99Us: state.data.fsyncP99Us,
     diskFreeMb: state.data.freeMb,
     addresses: network.nics.flatMap((nic) => nic.addresses),
-    defaultInterface: network.defaultRoute?.iface ?? null,
-    ...(network.defaultRoute === null ? {} : { defaultEvidence: network.defaultRoute.evidence }),
+    ...waysOut(network),
     cgroup: state.cgroup,
     clockOffsetMs,
     usedPorts: state.usedPorts,

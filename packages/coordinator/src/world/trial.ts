@@ -1,9 +1,13 @@
 import type { HostId, Said, Time, Witness } from '@drover/protocol'
 
-/** One witness asked to dial a host: when, which ports, and what it reached; `id` null: to be asked once more. */
+/**
+ * One witness asked to dial a host: when, at which address, which ports, and what it reached; `id` null: to
+ * be asked once more.
+ */
 export type Asked = {
   readonly id: string | null
   readonly at: Time
+  readonly ip: string
   readonly ports: readonly number[]
   readonly again: boolean
   readonly reached: readonly number[] | null
@@ -16,7 +20,6 @@ export type Asked = {
 export type Trial = {
   readonly cluster: string
   readonly rules: string
-  readonly ip: string
   readonly required: readonly number[]
   readonly asked: ReadonlyMap<Witness, Asked>
   readonly witnessed: boolean

@@ -6,6 +6,7 @@ import {
   type Measured,
   type NodeSeen,
   seenFacts,
+  nodeIpIn,
   type Settled,
   STALE_AFTER,
   type Time,
@@ -54,7 +55,7 @@ export const viewOf = (
       world,
       host,
       sight: member ? sight : null,
-      others: member ? { ...listedAt(listing, node[host.id]?.ip), ...pinnedTo(ca, host) } : {},
+      others: member ? { ...listedAt(listing, memberAddress(host, node)), ...pinnedTo(ca, host) } : {},
       now: about.now,
       doubts: about.hosts === 'members',
     })
@@ -70,6 +71,10 @@ export const viewOf = (
     },
   }
 }
+
+/** etcd knows a host at the address in its settings: a new one comes there only once the old member is out. */
+const memberAddress = ({ id, facts }: HostRow, node: Settled['node']): string | undefined =>
+  nodeIpIn(facts?.value.facts.config?.text ?? '') ?? node[id]?.ip
 
 /** Hosts that were taken out as gone for good: one that comes back has to be cleaned. */
 const lostBeside = (world: World, cluster: string): readonly HostRow[] => {

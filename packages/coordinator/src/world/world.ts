@@ -1,11 +1,13 @@
 import type {
   Cluster,
   Fact,
+  Finding,
   Host,
   Forecast,
   FromAgent,
   HostId,
   Measured,
+  NetworkCheck,
   OpenOrder,
   Plan,
   RunShown,
@@ -38,6 +40,11 @@ export type HostLive = {
   readonly paced?: { readonly since: Time; readonly until: Time }
 }
 
+/** One probe of the paths between the hosts of a cluster. */
+export type NetworkChecked = Omit<NetworkCheck, 'cluster' | 'findings'> & {
+  readonly findings: readonly Finding[]
+}
+
 /**
  * Everything that planning reads, in memory: the database is only read at start. What is stored can only be
  * read here; `commit` changes it there and here. The other maps are of this run of the coordinator alone, and
@@ -68,6 +75,8 @@ export type World = {
     string,
     { readonly host: HostId; readonly results: FromAgent<'probed'>['results'] | null }
   >
+  /** What the hosts of each cluster found when they last probed each other. */
+  readonly networkChecks: Map<string, NetworkChecked>
   /** Tries of copies that are not here yet. */
   readonly copyTries: Map<string, CopyTries>
   /** Hosts whose policy or veto forbids copies. */
@@ -131,6 +140,7 @@ export const emptyWorld = (): OpenWorld => ({
   trials: new Map(),
   roundTrips: new Map(),
   dialled: new Map(),
+  networkChecks: new Map(),
   copies: new Map(),
   copyTries: new Map(),
   copyRefusals: new Map(),

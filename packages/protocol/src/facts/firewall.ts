@@ -1,4 +1,5 @@
 import * as z from 'zod'
+import { FRONT_END_NAMES } from '../firewall/front-ends.ts'
 import { DigestsSchema } from '../firewall/ruleset.ts'
 import { defineFact } from './define-fact.ts'
 
@@ -22,6 +23,11 @@ const FirewallFactSchema = z.lazy(() =>
       .max(400)
       .nullable()
       .describe('another firewall that decides what comes in, with the evidence'),
+    frontEnd: z
+      .enum(FRONT_END_NAMES)
+      .exactOptional()
+      .describe('the one in charge is this one alone, and the agent can open ports in it'),
+    replaced: z.enum(FRONT_END_NAMES).exactOptional().describe('Drover has turned this one off'),
     unread: z
       .strictObject({
         why: z.string().max(400),

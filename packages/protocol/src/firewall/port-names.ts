@@ -14,7 +14,9 @@ export const PORT_NAMES = {
   'node-exporter': { tcp: [9_100] },
   redis: { tcp: [6_379] },
   spegel: { tcp: [5_001, 6_443] },
+  tailscale: { udp: [41_641] },
   telegraf: { tcp: [8_125], udp: [8_125] },
+  wireguard: { udp: [51_820] },
 } as const satisfies Readonly<Record<string, Named>>
 /** A name for ports. */
 export type PortName = keyof typeof PORT_NAMES

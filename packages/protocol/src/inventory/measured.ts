@@ -14,6 +14,8 @@ export type Measured = {
   readonly defaultInterface: string | null
   /** The line that the default route was read from. */
   readonly defaultEvidence?: string
+  /** Tunnels among its interfaces, each with the UDP port at which its peers reach it, where that is known. */
+  readonly vpns?: readonly { readonly iface: string; readonly port: number | null }[]
   readonly cgroup: 'v1' | 'v2'
   readonly clockOffsetMs: number
   /** Ports of the k3s table that something else holds: `tcp/6443 (nginx)`. */

@@ -28,6 +28,17 @@ const NicSchema = z.strictObject({
   physical: z.boolean().describe('has a device behind it in /sys/class/net'),
   kind: z.string().max(32).nullable().describe('bridge, vlan, veth, wireguard …; null for plain hardware'),
   addresses: z.array(AddressSchema).max(64),
+  vpn: z
+    .strictObject({
+      port: z
+        .int()
+        .min(1)
+        .max(65_535)
+        .nullable()
+        .describe('the UDP port at which its peers reach it; null: not known'),
+    })
+    .exactOptional()
+    .describe('it is a tunnel'),
 })
 
 const RouteSchema = z.strictObject({

@@ -55,3 +55,6 @@ export const restartText = (text: string): string =>
 
 /** The URL that a drop-in of ours names as `server`; null where it names none. */
 export const serverIn = (text: string): string | null => /^server: "([^"\\]+)"$/m.exec(text)?.[1] ?? null
+
+/** The node address that a drop-in of ours gives its host; null where it gives none. */
+export const nodeIpIn = (text: string): string | null => /^node-ip: "?([^"\s]+)"?$/m.exec(text)?.[1] ?? null

@@ -22,6 +22,8 @@ export const K3S = {
   agentToken: '/etc/rancher/k3s/drover-agent-token',
   kubeconfig: '/etc/rancher/k3s/k3s.yaml',
   data: '/var/lib/rancher/k3s',
+  /** Where a server keeps the data of the etcd member that it had at its address before. */
+  movedData: '/var/lib/rancher/k3s/server/db.before-move',
   images: '/var/lib/rancher/k3s/agent/images',
   nodePassword: '/etc/rancher/node/password',
 } as const

@@ -1,5 +1,6 @@
 import * as z from 'zod'
 import { SearchLogsSchema } from './component-logs.ts'
+import { ListenSchema, ProbePathsSchema } from './paths.ts'
 import { ProbeSchema } from './probe.ts'
 
 const base64url = z.string().regex(/^[A-Za-z0-9_-]*$/)
@@ -18,6 +19,8 @@ export const TO_AGENT = {
   }),
   probe: ProbeSchema,
   'logs.search': SearchLogsSchema,
+  'paths.listen': ListenSchema,
+  'paths.probe': ProbePathsSchema,
 } as const
 /** Name of a message to an agent. */
 export type ToAgent = keyof typeof TO_AGENT

@@ -4,6 +4,7 @@ import { LogsFoundSchema } from './component-logs.ts'
 import { HostFactsMessageSchema } from './facts.ts'
 import { NodesMessageSchema } from './nodes.ts'
 import { OrderReportSchema } from './order-report.ts'
+import { ListeningSchema, PathsProbedSchema } from './paths.ts'
 import { ProbedSchema } from './probe.ts'
 
 const ages = Object.fromEntries(
@@ -24,6 +25,8 @@ export const TO_COORDINATOR = {
   }),
   probed: ProbedSchema,
   'logs.found': LogsFoundSchema,
+  'paths.listening': ListeningSchema,
+  'paths.probed': PathsProbedSchema,
 } as const
 /** Name of a message from an agent. */
 export type ToCoordinator = keyof typeof TO_COORDINATOR

@@ -170,6 +170,10 @@ export const ClusterSpecSchema = z
             'CIDR or interface by which others reach the hosts, where that is another one: what only nodes may use is closed there',
           )
           .optional(),
+        flannel: z
+          .enum(['vxlan', 'wireguard-native', 'host-gw', 'none'])
+          .describe('how pods reach those of other hosts; wireguard-native encrypts that; default: vxlan')
+          .optional(),
         pods: cidr.default(USUAL_RANGES[4].pods),
         services: cidr.default(USUAL_RANGES[4].services),
       })

@@ -39,6 +39,10 @@ export const FirewallSpecSchema = z.strictObject({
     .enum(['none', 'anyone', 'admins', 'nodes'])
     .default('none')
     .describe('who can reach the ports of NodePort Services'),
+  existing: z
+    .enum(['merge', 'replace'])
+    .optional()
+    .describe('where ufw or firewalld is on: open the same ports in it (default), or turn it off'),
   window: z
     .int()
     .min(20)

@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { SOURCES } from '../firewall/ruleset.ts'
-import { ClusterNameSchema } from '../ids.ts'
+import { ClusterNameSchema, TimeSchema } from '../ids.ts'
 
 const address = z.union([z.ipv4(), z.ipv6()])
 
@@ -18,12 +18,17 @@ const OpeningSchema = z.strictObject({
   for: z.string().describe('what they are for'),
   hosts: z.int().describe('how many hosts that is'),
   inForce: z.int().nullable().describe('on how many of them these rules are in force; null: there are none'),
+  measured: z
+    .strictObject({ tried: z.int(), reached: z.int() })
+    .exactOptional()
+    .describe('paths between nodes on which the last check of the network tried them; absent: on none'),
 })
 
 /** Which ports of a cluster's hosts are open, to whom, and what for. */
 export const PortsShownSchema = z
   .strictObject({
     cluster: ClusterNameSchema,
+    measuredAt: TimeSchema.exactOptional().describe('when the network was checked last'),
     closed: z
       .boolean()
       .describe('whether Drover closes all other ports; false: the spec has no firewall, these are needed'),

@@ -8,6 +8,12 @@ const LinkSchema = z.strictObject({
   ip: z.string(),
   network: z.string().nullable().describe("as a CIDR; null: the host doesn't report this address now"),
   mtu: z.int().nullable(),
+  kind: z.string().nullable().describe('bond, vlan, bridge, vpn …; null: plain hardware, or not known'),
+  gateway: z.string().nullable().describe('of the default route by this interface; null: it has none'),
+  why: z.string().describe('the evidence for this address'),
+  rejected: z
+    .array(z.strictObject({ iface: z.string(), ip: z.string(), why: z.string() }))
+    .describe("the host's other addresses, 32 at most"),
 })
 
 /** The hosts of a cluster in their networks, the addresses that they share, and who can reach what. */

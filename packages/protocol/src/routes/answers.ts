@@ -43,6 +43,7 @@ export const ANSWERS: { readonly [K in RouteName]: Answers } = {
   'cluster.read': { good: 'The cluster' },
   'cluster.ports': { good: 'The open ports' },
   'cluster.topology': { good: 'Its hosts, networks and open ports' },
+  'cluster.check-network': { good: 'What was found on each path, after 25 s at most' },
   'cluster.members': { good: 'The members, and who leads', errors: ['etcd.none'] },
   'cluster.component': { good: 'The lines, oldest first, and where some are missing' },
   'cluster.forecast': { good: NEW_PLAN, errors: ['spec.invalid'] },

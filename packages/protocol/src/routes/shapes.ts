@@ -38,6 +38,7 @@ import { ListQuerySchema, RunsQuerySchema } from '../resources/list-query.ts'
 import { PortsQuerySchema, PortsShownSchema } from '../resources/ports.ts'
 import { RetryQuerySchema, RunSchema } from '../resources/run.ts'
 import { CopyDeletedSchema, RestorationBodySchema, SnapshotShownSchema } from '../resources/snapshot.ts'
+import { NetworkCheckSchema } from '../resources/network-check.ts'
 import { TopologySchema } from '../resources/topology.ts'
 import {
   InstallLineSchema,
@@ -91,6 +92,7 @@ export const SHAPES = {
     query: PortsQuerySchema,
     answer: PortsShownSchema,
   },
+  'cluster.check-network': { params: { name: ClusterNameSchema }, answer: NetworkCheckSchema },
   'cluster.topology': { params: { name: ClusterNameSchema }, answer: TopologySchema },
   'cluster.component': {
     params: { name: ClusterNameSchema, component: LogComponentSchema },

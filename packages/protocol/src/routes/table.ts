@@ -116,6 +116,14 @@ export const ROUTES = {
     about: 'cluster',
     summary: 'Get its hosts in their networks, and who can reach what',
   },
+  'cluster.check-network': {
+    method: 'POST',
+    path: '/api/v1/clusters/:name/network-check',
+    right: 'operate',
+    about: 'cluster',
+    summary: 'Have its hosts probe the ports and paths between them; changes nothing',
+    rate: 'plan',
+  },
   'cluster.component': {
     method: 'GET',
     path: '/api/v1/clusters/:name/logs/:component',

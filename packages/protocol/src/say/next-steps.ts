@@ -2,6 +2,7 @@ import type { Said, SaidCode } from '../said.ts'
 import { fill } from '../said.ts'
 import { rangesToSet } from '../net/usual-ranges.ts'
 import { CHECK_FIXES } from './check-sentences.ts'
+import { NETWORK_FIXES } from './network-sentences.ts'
 
 type FindingCode = Extract<SaidCode, `finding.${string}`>
 
@@ -10,6 +11,7 @@ const FAULT = 'nothing is sent; this is a bug in Drover, so please report it wit
 /** What a person can do about each finding; the arguments are those of the finding. */
 export const NEXT_STEPS: Readonly<Record<FindingCode, string>> = {
   ...CHECK_FIXES,
+  ...NETWORK_FIXES,
   'finding.unknown-host': 'check the name with drover get hosts, or add the host with drover install-line',
   'finding.no-server': 'add a host with drover install-line, or change servers in the spec',
   'finding.no-address': 'set network.node to the right network or interface, or give {host} an address there',
@@ -194,7 +196,8 @@ export const NEXT_STEPS: Readonly<Record<FindingCode, string>> = {
     'correct network.external, or remove it if outsiders use the same interface as nodes',
   'finding.external-same': 'remove network.external, or set network.node to the network of another interface',
   'finding.firewall-outside': 'run an install line on {host} again, or remove network.external from the spec',
-  'finding.firewall-other': 'turn that one off on {host}, or remove firewall from the spec',
+  'finding.firewall-other':
+    "turn that one off on {host}, or remove firewall from the spec; ufw or firewalld may stay if it's the only one and the Drover agent there is up to date",
   'finding.firewall-interfaces':
     'remove addresses that nobody needs from interfaces of {host}, or remove firewall from the spec',
   'finding.firewall-paper':

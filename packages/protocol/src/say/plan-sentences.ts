@@ -117,7 +117,7 @@ export const PLAN_SENTENCES = {
   'near.no-inventory': 'no recent inventory yet',
   'network.default': 'the network of its default route ({iface})',
   'network.no-default': 'the network of its default route (it has none: set network.node)',
-  'finding.no-address': '{host} has no address in {network}',
+  'finding.no-address': '{host} has no address in {network}; it has {has}',
   'finding.only-ipv4': '{host} has only IPv4 addresses there, but network.pods is IPv6',
   'finding.only-ipv6': '{host} has only IPv6 addresses there, but network.pods is IPv4',
   'finding.other-cluster': '{host} belongs to cluster {cluster}',

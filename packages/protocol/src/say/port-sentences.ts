@@ -8,6 +8,7 @@ export const PORT_SENTENCES = {
   'port.overlay': 'pod network ({backend})',
   'port.addon': 'add-on {addon}',
   'port.coordinator': "Drover's coordinator, which runs on {host}",
+  'port.vpn': 'the VPN that the nodes are on',
   'port.node-ports': 'Services of type NodePort',
   'port.spec': 'firewall.expose in the spec',
   'port.named': 'firewall.expose in the spec: {names}',

@@ -1,6 +1,7 @@
 import { ADDON_SENTENCES } from './addon-sentences.ts'
 import { CHECK_SENTENCES } from './check-sentences.ts'
 import { LOG_SENTENCES } from './log-sentences.ts'
+import { NETWORK_SENTENCES } from './network-sentences.ts'
 import { NODE_SENTENCES } from './node-sentences.ts'
 import { PLAN_SENTENCES } from './plan-sentences.ts'
 import { PORT_SENTENCES } from './port-sentences.ts'
@@ -17,6 +18,7 @@ export const SENTENCES = {
   ...WAIT_SENTENCES,
   ...VIP_SENTENCES,
   ...ADDON_SENTENCES,
+  ...NETWORK_SENTENCES,
   ...NODE_SENTENCES,
   ...PORT_SENTENCES,
   ...CHECK_SENTENCES,

@@ -53,6 +53,7 @@ export const STEP_SENTENCES = {
   'step.snapshot.tidy.irreversible': "what is removed can't be recovered",
   'step.k3s.restore':
     'restore cluster {cluster} from snapshot {snapshot} (incarnation {incarnation}); the current data is set aside',
+  'step.etcd.leave': 'stop k3s, and set the data of its etcd member at {ip} aside',
   'step.k3s.set-aside':
     'stop k3s and set its data aside, so that the host can join incarnation {incarnation} of cluster {cluster}',
   'step.k3s.uninstall.irreversible': 'the k3s data is deleted; only a snapshot can bring it back',
@@ -71,5 +72,7 @@ export const STEP_SENTENCES = {
   'step.firewall.commit.each': 'keep the new firewall rules',
   'step.firewall.members':
     "let the cluster's members through the firewall (nodes: {nodes}, servers: {servers})",
+  'step.firewall.replace.off': 'turn {frontEnd} off',
+  'step.firewall.replace.on': 'turn {frontEnd} on again',
   'step.firewall.remove': "remove Drover's firewall",
 } as const

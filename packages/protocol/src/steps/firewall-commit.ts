@@ -29,7 +29,7 @@ export const firewallCommit = defineStep({
     return { hosts: { [host]: { firewall: { ...firewall, active, staged: null } } } }
   },
   secrets: () => [],
-  timeout: 60_000,
+  timeout: 180_000,
   undo: 'undoes',
   example: { rules: 'a'.repeat(64) },
 })

@@ -35,7 +35,7 @@ export const firewallMembers = defineStep({
     },
   }),
   secrets: () => [],
-  timeout: 60_000,
+  timeout: 180_000,
   undo: 'undoes',
   example: {
     rules: rulesDigest(EXAMPLE_RULESET),

@@ -29,7 +29,7 @@ export const firewallRemove = defineStep({
     },
   }),
   secrets: () => [],
-  timeout: 60_000,
+  timeout: 180_000,
   undo: 'undoes',
   example: {},
 })

@@ -51,7 +51,7 @@ export const firewallStage = defineStep({
     },
   }),
   secrets: () => [],
-  timeout: 60_000,
+  timeout: 180_000,
   undo: 'undoes',
   example: { ...toldRuleset(EXAMPLE_RULESET), windowMs: 60_000, keep: [{ proto: 'tcp', port: 22 }] },
 })

@@ -1,10 +1,12 @@
 import type * as z from 'zod'
 import { binaryInstall } from './binary-install.ts'
+import { etcdLeave } from './etcd-leave.ts'
 import { etcdPromote } from './etcd-promote.ts'
 import { etcdRemove } from './etcd-remove.ts'
 import { firewallCommit } from './firewall-commit.ts'
 import { firewallMembers } from './firewall-members.ts'
 import { firewallRemove } from './firewall-remove.ts'
+import { firewallReplace } from './firewall-replace.ts'
 import { firewallStage } from './firewall-stage.ts'
 import { k3sAdopt } from './k3s-adopt.ts'
 import { k3sConfig } from './k3s-config.ts'
@@ -48,6 +50,7 @@ export const STEPS = {
   'node.label': nodeLabel,
   'node.delete': nodeDelete,
   'etcd.remove': etcdRemove,
+  'etcd.leave': etcdLeave,
   'kubeconfig.read': kubeconfigRead,
   'k3s.uninstall': k3sUninstall,
   'k3s.release': k3sRelease,
@@ -66,6 +69,7 @@ export const STEPS = {
   'firewall.commit': firewallCommit,
   'firewall.members': firewallMembers,
   'firewall.remove': firewallRemove,
+  'firewall.replace': firewallReplace,
 } as const
 
 /** The kind of a step, such as `k3s.start`. */

@@ -5,10 +5,15 @@ import { say } from '../said.ts'
 import { defineStep } from '../step.ts'
 import type { HostFacts } from '../view.ts'
 
-const withoutData = ({
-  datastore: _gone,
-  ...k3s
-}: NonNullable<HostFacts['k3s']>): NonNullable<HostFacts['k3s']> => k3s
+/** What is so of a server's k3s once it is stopped and has no data. */
+export const asNewcomer = (
+  known: HostFacts['k3s'] | undefined,
+  incarnation: number,
+): Partial<Pick<HostFacts, 'k3s'>> => {
+  if (!known) return {}
+  const { datastore: _gone, ...k3s } = known
+  return { k3s: { ...k3s, state: 'stopped', wasActive: false, incarnation } }
+}
 
 /**
  * Takes a server out of the incarnation before: its k3s is stopped and its data are set aside, so that it can
@@ -40,11 +45,8 @@ export const k3sSetAside = defineStep({
     { what: 'file', name: DROVER.claim, how: 'changed' },
   ],
   effect: (view, host, params) => {
-    const known = view.hosts[host]?.own.k3s
     const { cluster, incarnation, seed } = params
-    const stopped = known
-      ? { k3s: withoutData({ ...known, state: 'stopped', wasActive: false, incarnation }) }
-      : {}
+    const stopped = asNewcomer(view.hosts[host]?.own.k3s, incarnation)
     return {
       hosts: { [host]: { claim: { cluster, incarnation, seed }, etcd: 'none', listed: 'none', ...stopped } },
     }

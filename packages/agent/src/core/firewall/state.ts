@@ -76,3 +76,7 @@ export const stateOf = (table: Table): FirewallState => {
     generations,
   }
 }
+
+/** The rules that count on a host: those that are kept, and those on trial. */
+export const rulesetsIn = ({ staged }: FirewallState, kept: Ruleset | null): readonly Ruleset[] =>
+  [kept, staged?.ruleset ?? null].filter((ruleset) => ruleset !== null)

@@ -17,6 +17,7 @@ it('tells loaded, built in, available and missing apart', () => {
     br_netfilter: 'available',
     nf_conntrack: 'builtin',
     vxlan: 'available',
+    wireguard: 'missing',
     ip_tables: 'loaded',
     iptable_nat: 'loaded',
     nf_tables: 'missing',

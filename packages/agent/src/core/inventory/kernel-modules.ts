@@ -9,6 +9,7 @@ export const K3S_MODULES: Readonly<Record<string, string>> = {
   br_netfilter: '/proc/sys/net/bridge/bridge-nf-call-iptables',
   nf_conntrack: '/proc/sys/net/netfilter/nf_conntrack_max',
   vxlan: '/sys/module/vxlan',
+  wireguard: '/sys/module/wireguard',
   ip_tables: '/proc/net/ip_tables_names',
   iptable_nat: '/sys/module/iptable_nat',
   nf_tables: '/sys/module/nf_tables',

@@ -3,7 +3,7 @@ import type { Link } from '../parse/ip-addr.ts'
 import type { IpRoute } from '../parse/ip-route.ts'
 import { chooseDefaultRoute, type KernelAnswer } from './default-route.ts'
 import { withSource } from './kernel-source.ts'
-import { isContainerLink } from './link-kinds.ts'
+import { isContainerLink, isTunnelLink } from './link-kinds.ts'
 
 /** What a network section is made of; `physical` names the links that have a device behind them. */
 export type NetworkInput = {
@@ -11,6 +11,8 @@ export type NetworkInput = {
   readonly routes: readonly IpRoute[]
   readonly physical: ReadonlySet<string>
   readonly kernel: KernelAnswer | null
+  /** The UDP ports of tunnels, by their names. */
+  readonly vpnPorts?: ReadonlyMap<string, number>
 }
 
 /**
@@ -29,6 +31,7 @@ export const networkSection = (input: NetworkInput): NetworkSection => {
       physical: input.physical.has(link.name),
       kind: link.kind,
       addresses: link.addresses.slice(0, 64).map((address) => withSource(address, link, input.routes)),
+      ...(isTunnelLink(link) ? { vpn: { port: input.vpnPorts?.get(link.name) ?? null } } : {}),
     })),
     routes: input.routes
       .filter((route) => route.dev === null || names.has(route.dev))

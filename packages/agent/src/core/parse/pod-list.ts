@@ -24,6 +24,7 @@ export type ListedPod = {
   readonly name: string
   readonly isReady: boolean
   readonly state: string
+  readonly ip: string
 }
 
 /** True for the row of a pod whose containers are all ready. */
@@ -42,7 +43,13 @@ export const parsePodList = (text: string): readonly ListedPod[] | null => {
     if (metadata === undefined || metadata.deletionTimestamp !== undefined) return []
     const state = row('Status') === 'Running' ? `${row('Ready')} ready` : row('Status')
     return [
-      { uid: metadata.uid, name: `${metadata.namespace}/${row('Name')}`, isReady: isPodReady(row), state },
+      {
+        uid: metadata.uid,
+        name: `${metadata.namespace}/${row('Name')}`,
+        isReady: isPodReady(row),
+        state,
+        ip: row('IP'),
+      },
     ]
   })
 }

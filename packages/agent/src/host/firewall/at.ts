@@ -5,6 +5,7 @@ import { absolutePath } from '../path.ts'
 export const FIREWALL_AT = {
   folder: absolutePath(FIREWALL.folder),
   active: absolutePath(FIREWALL.active),
+  replaced: absolutePath(FIREWALL.replaced),
   unitFile: absolutePath(FIREWALL.unitFile),
   state: absolutePath(FIREWALL.state),
   revert: absolutePath(FIREWALL.revert),

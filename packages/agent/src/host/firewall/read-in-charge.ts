@@ -1,15 +1,24 @@
+import type { FrontEndName } from '@drover/protocol'
 import {
   droppingLine,
   dropsAll,
   type ForeignChain,
   foreignChains,
-  ufwIsOn,
 } from '../../core/firewall/who-is-in-charge.ts'
 import type { PartsReader } from '../parts.ts'
 import { absolutePath } from '../path.ts'
 import type { ReadTool } from '../tools.ts'
+import { frontEndsOn } from './merge.ts'
 
-const UFW = absolutePath('/etc/ufw/ufw.conf')
+/**
+ * Another firewall that decides what comes in; `frontEnd`: it is that one alone, so ports can be opened in
+ * it.
+ */
+export type InCharge = { readonly evidence: string; readonly frontEnd: FrontEndName | null }
+
+/** True for a name or a listing that is the work of the front end that is on. */
+type IsIts = (text: string) => boolean
+
 const LEGACY = [
   ['/proc/net/ip_tables_names', 'iptables-legacy-save'],
   ['/proc/net/ip6_tables_names', 'ip6tables-legacy-save'],
@@ -21,58 +30,50 @@ const output = async (host: PartsReader, tool: ReadTool, args: readonly string[]
   return ran.code === 0 ? ran.stdout : ''
 }
 
-const frontEnd = async (host: PartsReader): Promise<string | null> => {
-  if (ufwIsOn((await host.files.text(UFW)) ?? '')) return 'ufw: ENABLED=yes in /etc/ufw/ufw.conf'
-  const { active } = await host.units.state('firewalld')
-  return active === 'active' || active === 'activating' ? `firewalld: its service is ${active}` : null
-}
-
 const place = ({ family, table, name }: ForeignChain): string => `table ${family} ${table}, chain ${name}`
 
-const byChains = async (host: PartsReader): Promise<string | null> => {
+const byChains = async (host: PartsReader, isIts: IsIts): Promise<string | null> => {
   const chains = foreignChains(await output(host, 'nft', ['-j', 'list', 'chains']))
-  const closed = chains.find(({ policy }) => policy === 'drop')
-  if (closed !== undefined) return `nftables: ${place(closed)} has policy drop`
-  for (const chain of chains) {
-    if (dropsAll(await output(host, 'nft', ['-j', 'list', 'chain', chain.family, chain.table, chain.name])))
-      return `nftables: ${place(chain)} drops everything that reaches its end`
+  for (const chain of chains.filter(({ table }) => !isIts(table))) {
+    const listed = await output(host, 'nft', ['-j', 'list', 'chain', chain.family, chain.table, chain.name])
+    if (isIts(listed)) continue
+    if (chain.policy === 'drop') return `nftables: ${place(chain)} has policy drop`
+    if (dropsAll(listed)) return `nftables: ${place(chain)} drops everything that reaches its end`
   }
   return null
 }
 
-const byTables = async (
-  host: PartsReader,
-  tools: readonly ReadTool[],
-  args: readonly string[],
-): Promise<string | null> => {
-  for (const tool of tools) {
-    const line = droppingLine(await output(host, tool, args))
-    if (line !== null) return `${tool}: ${line}`
-  }
-  return null
+const bySaved = async (host: PartsReader, tool: ReadTool, isIts: IsIts): Promise<string | null> => {
+  const saved = await output(host, tool, tool.includes('legacy') ? [] : ['-t', 'filter'])
+  const line = isIts(saved) ? null : droppingLine(saved)
+  return line === null ? null : `${tool}: ${line}`
 }
 
 /** Rules of the older interface of the kernel, which nft does not see; k3s's own are no firewall. */
-const byLegacy = async (host: PartsReader): Promise<string | null> => {
+const byLegacy = async (host: PartsReader, isIts: IsIts): Promise<string | null> => {
   for (const [names, tool] of LEGACY) {
     if (((await host.files.text(absolutePath(names))) ?? '').trim() === '') continue
     if (!(await host.tools.has(tool)))
       return `legacy iptables: ${names} isn't empty, and reading it needs ${tool}, which is missing`
-    const found = await byTables(host, [tool], [])
+    const found = await bySaved(host, tool, isIts)
     if (found !== null) return found
   }
   return null
 }
 
-/**
- * Another firewall that decides what comes in, with the evidence; null where none does. Runs some programs:
- * about 50 ms.
- */
-export const readInCharge = async (host: PartsReader): Promise<string | null> => {
-  const found =
-    (await frontEnd(host)) ??
-    (await byChains(host)) ??
-    (await byTables(host, ['iptables-save', 'ip6tables-save'], ['-t', 'filter'])) ??
-    (await byLegacy(host))
-  return found?.slice(0, 400) ?? null
+/** Who else decides what comes in; null where nobody does. Runs some programs: about 50 ms. */
+export const readInCharge = async (host: PartsReader): Promise<InCharge | null> => {
+  const on = await frontEndsOn(host)
+  const isIts: IsIts = (text) => on.some(({ mark }) => mark.test(text))
+  const other =
+    (await byChains(host, isIts)) ??
+    (await bySaved(host, 'iptables-save', isIts)) ??
+    (await bySaved(host, 'ip6tables-save', isIts)) ??
+    (await byLegacy(host, isIts))
+  const all = [...on.map(({ name, why }) => `${name}: ${why}`), ...(other === null ? [] : [other])]
+  if (all.length === 0) return null
+  return {
+    evidence: all.join('; and ').slice(0, 400),
+    frontEnd: all.length === 1 ? (on[0]?.name ?? null) : null,
+  }
 }

@@ -3,6 +3,8 @@ import type { NetworkSection } from '@drover/protocol'
 import { networkSection } from '../../core/inventory/network-section.ts'
 import { parseIpAddr } from '../../core/parse/ip-addr.ts'
 import { parseIpRoute, parseRouteGet } from '../../core/parse/ip-route.ts'
+import { parseVpnPorts } from '../../core/parse/vpn-ports.ts'
+import { absolutePath } from '../../host/path.ts'
 import type { CollectorTools } from '../collector.ts'
 
 /** Addresses far outside: asking the kernel for the way there sends no packet. */
@@ -21,8 +23,20 @@ export const collectNetwork = async (tools: CollectorTools): Promise<NetworkSect
   ]
   const family = routes.some((route) => route.family === 4 && route.dst === 'default') ? 4 : 6
   const kernel = parseRouteGet(await ip('route', 'get', OUTSIDE[family]).catch(() => ''))
-  return networkSection({ links, routes, physical: await physicalLinks(), kernel })
+  return networkSection({
+    links,
+    routes,
+    physical: await physicalLinks(),
+    kernel,
+    vpnPorts: await vpnPorts(tools),
+  })
 }
+
+const vpnPorts = async ({ host }: CollectorTools): Promise<ReadonlyMap<string, number>> =>
+  parseVpnPorts(
+    (await host.tools.has('wg')) ? (await host.tools.read('wg', ['show', 'all', 'listen-port'])).stdout : '',
+    (await host.files.text(absolutePath('/etc/default/tailscaled'))) ?? '',
+  )
 
 const runIp = async ({ host }: CollectorTools, args: readonly string[]): Promise<string> => {
   const { code, stdout, stderr } = await host.tools.read('ip', ['-j', ...args])

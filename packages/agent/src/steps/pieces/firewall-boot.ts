@@ -39,6 +39,7 @@ export const restoreBoot = async (host: HostWriter, notes: unknown): Promise<voi
   if (was.enabled && !(await host.units.state(FIREWALL.unit)).enabled) await host.units.enable(FIREWALL.unit)
   await host.firewall.restore()
   await host.firewall.disarm()
+  await host.firewall.align()
   if (was.active && (await host.units.state(FIREWALL.unit)).active !== 'active')
     await host.units.start(FIREWALL.unit)
 }

@@ -50,15 +50,20 @@ export const writeClaim = (host: HostWriter, claim: Claim): Promise<void> =>
 
 const MOST_LOOKS = 60
 
+const putMarksBack = async (host: HostWriter, was: Stood): Promise<void> => {
+  if (was.claim !== null && (await host.files.text(AT.claim)) !== was.claim)
+    await host.files.write(AT.claim, was.claim, 0o644)
+  if (was.wasActive === false) await host.files.remove(AT.wasActive)
+  else if (!(await host.files.has(AT.wasActive))) await host.files.write(AT.wasActive, '', 0o644)
+}
+
 /** Gives the claim and the unit back as they stood; where k3s ran it is started and looked at for a minute. */
 export const standAgain = async (
   host: HostWriter,
   was: Stood,
   say: (detail: string) => void,
 ): Promise<void> => {
-  if (was.claim !== null && (await host.files.text(AT.claim)) !== was.claim)
-    await host.files.write(AT.claim, was.claim, 0o644)
-  if (was.wasActive === false) await host.files.remove(AT.wasActive)
+  await putMarksBack(host, was)
   const unit = await host.units.state(UNIT)
   if (was.enabled && !unit.enabled) await host.units.enable(UNIT)
   if (!was.active || !isStopped(unit)) return

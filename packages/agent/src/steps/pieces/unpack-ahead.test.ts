@@ -6,22 +6,22 @@ import { takeUnpacked, unpackAhead } from './unpack-ahead.ts'
 
 const K3S = '/var/lib/rancher/k3s'
 const DATA = `${K3S}/data`
-let root = ''
-const target = (name: string): string => readlinkSync(`${root}${DATA}/${name}`)
+const on = { root: '' }
+const target = (name: string): string => readlinkSync(`${on.root}${DATA}/${name}`)
 
 /** As k3s does it, in the data folder that it is given. */
 const unpack = (folder: string, release: string): void => {
   for (const made of [`${release}/bin`, 'cni'])
-    mkdirSync(`${root}${folder}/data/${made}`, { recursive: true })
-  symlinkSync(`${folder}/data/${release}`, `${root}${folder}/data/current`)
+    mkdirSync(`${on.root}${folder}/data/${made}`, { recursive: true })
+  symlinkSync(`${folder}/data/${release}`, `${on.root}${folder}/data/current`)
   for (const plugin of ['cni', 'bridge', 'portmap'])
-    symlinkSync(`${folder}/data/${release}/bin/cni`, `${root}${folder}/data/cni/${plugin}`)
+    symlinkSync(`${folder}/data/${release}/bin/cni`, `${on.root}${folder}/data/cni/${plugin}`)
 }
 
 beforeEach(async () => {
-  root = newRoot()
+  on.root = newRoot()
   unpack(K3S, 'old')
-  const host = standIn(hostOf(root), {
+  const host = standIn(hostOf(on.root), {
     tools: {
       change: async (_tool, args) => {
         unpack(/K3S_DATA_DIR=(\S+)/.exec(args.join(' '))?.[1] ?? '', 'new')
@@ -31,20 +31,20 @@ beforeEach(async () => {
   })
   await unpackAhead(host, 'hash')
 })
-afterEach(() => dropRoot(root))
+afterEach(() => dropRoot(on.root))
 
 it('leaves the links of the running k3s alone until its turn, and a plugin that is no link for good', async () => {
   expect([target('current'), target('cni/bridge')]).toEqual([`${DATA}/old`, `${DATA}/old/bin/cni`])
-  rmSync(`${root}${DATA}/cni/portmap`)
-  writeFileSync(`${root}${DATA}/cni/portmap`, 'their own')
-  await takeUnpacked(hostOf(root), 'hash')
+  rmSync(`${on.root}${DATA}/cni/portmap`)
+  writeFileSync(`${on.root}${DATA}/cni/portmap`, 'their own')
+  await takeUnpacked(hostOf(on.root), 'hash')
   expect(['current', 'previous', 'cni/bridge'].map(target)).toEqual([
     `${DATA}/new`,
     `${DATA}/old`,
     `${DATA}/new/bin/cni`,
   ])
   expect(() => target('cni/portmap')).toThrow('EINVAL')
-  expect([existsSync(`${root}${DATA}/new/bin`), existsSync(`${root}${K3S}/drover-next`)]).toEqual([
+  expect([existsSync(`${on.root}${DATA}/new/bin`), existsSync(`${on.root}${K3S}/drover-next`)]).toEqual([
     true,
     false,
   ])
@@ -52,10 +52,13 @@ it('leaves the links of the running k3s alone until its turn, and a plugin that 
 
 it.each([
   ['is of another binary', 'other', () => undefined],
-  ['may have been cut short by a boot', 'hash', () => rmSync(`${root}/run/drover/k3s-unpacked`)],
+  ['may have been cut short by a boot', 'hash', () => rmSync(`${on.root}/run/drover/k3s-unpacked`)],
 ])('drops what %s', async (_, sha256, happen) => {
   happen()
-  await takeUnpacked(hostOf(root), sha256)
+  await takeUnpacked(hostOf(on.root), sha256)
   expect(target('current')).toBe(`${DATA}/old`)
-  expect([existsSync(`${root}${DATA}/new`), existsSync(`${root}${K3S}/drover-next`)]).toEqual([false, false])
+  expect([existsSync(`${on.root}${DATA}/new`), existsSync(`${on.root}${K3S}/drover-next`)]).toEqual([
+    false,
+    false,
+  ])
 })

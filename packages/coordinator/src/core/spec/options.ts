@@ -37,7 +37,9 @@ const normal = (option: Option, value: ConfigValue): ConfigValue => {
  */
 export const optionsFor = (spec: ClusterSpec, role: Role): K3sConfig => {
   const own = role === 'server' ? spec.serverOptions : spec.agentOptions
-  const entries = Object.entries({ ...spec.options, ...own }).flatMap(([name, value]) => {
+  const { flannel } = spec.network
+  const given = { ...spec.options, ...own, ...(flannel === undefined ? {} : { 'flannel-backend': flannel }) }
+  const entries = Object.entries(given).flatMap(([name, value]) => {
     const option = findOption(name, spec.k3s.version)
     return option !== undefined && isFor(option, role) ? [[name, normal(option, value)] as const] : []
   })

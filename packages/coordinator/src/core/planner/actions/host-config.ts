@@ -82,6 +82,16 @@ const agentKeys = (input: PlanInput, id: HostId): K3sConfig => ({
   'token-file': K3S.agentToken,
 })
 
+/** kube-proxy looks so often whether its rules were flushed; every 30 s unless it is told. */
+const SYNC = 'iptables-sync-period='
+
+const proxyKeys = ({ settled }: PlanInput, id: HostId, options: K3sConfig): K3sConfig => {
+  const given = [options['kube-proxy-arg'] ?? []].flat().map(String)
+  return settled.firewall?.hosts[id]?.isFlushed === true && !given.some((arg) => arg.includes(SYNC))
+    ? { 'kube-proxy-arg': [...given, `${SYNC}3s`] }
+    : {}
+}
+
 /** The settings of the seed once its data have gone from SQLite to etcd. */
 export const movedConfig = (input: PlanInput): K3sConfig =>
   configOf(input, { id: input.settled.seed, asMoved: true })
@@ -98,8 +108,10 @@ const configOf = (input: PlanInput, of: Of): K3sConfig => {
   const role = input.settled.roles[id] ?? 'agent'
   const node = input.settled.node[id]
   const ip = node?.ip ?? ''
+  const options = optionsFor(input.spec, role)
   return {
-    ...optionsFor(input.spec, role),
+    ...options,
+    ...proxyKeys(input, id, options),
     ...nodeKeys(input, id),
     ...(role === 'server' ? serverKeys(input, of, ip) : agentKeys(input, id)),
     'node-name': input.view.hosts[id]?.name ?? id,

@@ -2,6 +2,7 @@ import { type Action, NameSchema, type PlanInput, say } from '@drover/protocol'
 import { makeAction } from './action.ts'
 import { forceOf } from './force-of.ts'
 import type { Member } from '../servers/members.ts'
+import { movedFrom } from '../servers/moved.ts'
 
 /** Who leaves, and the server that acts for the cluster. */
 export type Leave = { readonly input: PlanInput; readonly leaver: Member; readonly by: Member }
@@ -44,6 +45,6 @@ export const deleteNodeAction = (leave: Leave): Action =>
 
 /** Takes the etcd member of a server out; `only: learner` leaves one that votes alone. */
 export const removeMemberAction = (leave: Leave, only: 'learner' | 'any', why: Action['why']): Action => {
-  const ip = leave.input.settled.node[leave.leaver.id]?.ip ?? ''
+  const ip = movedFrom(leave.input, leave.leaver) ?? leave.input.settled.node[leave.leaver.id]?.ip ?? ''
   return of(makeAction(['etcd.remove', leave.by.id], { ...about(leave), ip, only }, why), leave.leaver)
 }

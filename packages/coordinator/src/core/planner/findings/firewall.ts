@@ -40,7 +40,7 @@ const against = (input: PlanInput, member: Member, guarded: readonly string[]): 
   } = member
   const said = [
     firewall.backend === null ? say('finding.firewall-backend', { host: name }) : null,
-    firewall.inCharge === null
+    firewall.inCharge === null || firewall.frontEnd !== undefined
       ? null
       : say('finding.firewall-other', { host: name, other: firewall.inCharge }),
     sidesUnknown(input, member),

@@ -4,6 +4,7 @@ import { findAdoption } from './adoption.ts'
 import { findClone } from './clone.ts'
 import { findClusterChanges } from './cluster-changes.ts'
 import { findFirewall } from './firewall.ts'
+import { findFrontEnd } from './front-ends.ts'
 import { findLeftBehind } from './left-behind.ts'
 import { findHostFit } from './check-host.ts'
 import { findKernelDefaults } from './kernel-defaults.ts'
@@ -31,6 +32,7 @@ export const preflight = (input: PlanInput): readonly Finding[] => {
     ...findOwner(input, member),
     ...findClone(member),
     ...findHostFit(input, member),
+    ...findFrontEnd(input, member),
     ...findKernelDefaults(input, member),
     ...findVersionChanges(input, member),
     ...findImages(input, member),

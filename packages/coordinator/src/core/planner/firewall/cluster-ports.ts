@@ -9,6 +9,7 @@ import {
 } from '@drover/protocol'
 import { knownAddon } from '../../spec/known-addons.ts'
 import { optionsFor } from '../../spec/options.ts'
+import { overlayOf } from '../../spec/overlay.ts'
 
 /** Ports that are let in, and what for. */
 export type Opening = Admit & { readonly why: Said }
@@ -17,12 +18,6 @@ const KUBELET = 10_250
 const API = 6_443
 /** The peers of k3s's own registry find each other here (k3s docs, embedded registry mirror). */
 const REGISTRY = 5_001
-
-/** UDP ports that carry the pods of other nodes, by flannel's backend (k3s docs, inbound rules). */
-const OVERLAY: Readonly<Record<string, readonly number[]>> = {
-  vxlan: [8_472],
-  'wireguard-native': [51_820, 51_821],
-}
 
 /** Ports by which etcd's members reach each other. */
 const etcdPorts = (spec: ClusterSpec, role: Role): readonly number[] =>
@@ -48,7 +43,7 @@ const addonPorts = (spec: ClusterSpec): readonly Opening[] =>
 export const clusterPorts = (spec: ClusterSpec, role: Role): readonly Opening[] => {
   const options = optionsFor(spec, 'server')
   const registry = options['embedded-registry'] === true
-  const backend = String(options['flannel-backend'] ?? 'vxlan')
+  const { backend, ports: overlay } = overlayOf(spec)
   const etcd = etcdPorts(spec, role)
   return [
     ...(etcd.length > 0
@@ -56,7 +51,7 @@ export const clusterPorts = (spec: ClusterSpec, role: Role): readonly Opening[] 
       : []),
     ...toNodes('tcp', role === 'server' || registry ? [API] : [], say('port.api')),
     ...toNodes('tcp', [KUBELET], say('port.kubelet')),
-    ...toNodes('udp', OVERLAY[backend] ?? [], say('port.overlay', { backend })),
+    ...toNodes('udp', overlay, say('port.overlay', { backend })),
     ...toNodes('tcp', registry ? [REGISTRY] : [], say('port.registry')),
     ...addonPorts(spec),
   ]

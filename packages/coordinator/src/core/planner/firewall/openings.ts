@@ -1,4 +1,12 @@
-import { type ClusterSpec, opensOf, PORT_NAMES, type Role, say } from '@drover/protocol'
+import {
+  type ClusterSpec,
+  type HostId,
+  opensOf,
+  PORT_NAMES,
+  type Role,
+  say,
+  type SettledFirewall,
+} from '@drover/protocol'
 import { clusterPorts, nodePortRange, type Opening } from './cluster-ports.ts'
 
 type Firewall = NonNullable<ClusterSpec['firewall']>
@@ -38,11 +46,24 @@ export const openingsOf = (spec: ClusterSpec, role: Role): readonly Opening[] =>
   ]
 }
 
-/** The port of a coordinator that runs on a host of the cluster. */
-export const coordinatorOpenings = (port: number, host: string): readonly Opening[] =>
+const coordinatorOpenings = (port: number, host: string): readonly Opening[] =>
   (['nodes', 'admins'] as const).map((from) => ({
     from,
     proto: 'tcp',
     ports: [port],
     why: say('port.coordinator', { host }),
   }))
+
+/**
+ * What is open on one host beside that: the port of a coordinator that runs there, and that of the nodes'
+ * VPN.
+ */
+export const hostOpenings = (
+  { coordinator, vpnPort }: SettledFirewall['hosts'][HostId],
+  host: string,
+): readonly Opening[] => [
+  ...(coordinator === null ? [] : coordinatorOpenings(coordinator, host)),
+  ...(vpnPort === undefined
+    ? []
+    : [{ from: 'anyone' as const, proto: 'udp' as const, ports: [vpnPort], why: say('port.vpn') }]),
+]

@@ -1,5 +1,4 @@
 import {
-  type Admit,
   canonicalMembers,
   canonicalRuleset,
   type ClusterSpec,
@@ -14,7 +13,7 @@ import {
   type Settled,
 } from '@drover/protocol'
 import { ownTcpPorts } from './cluster-ports.ts'
-import { coordinatorOpenings, openingsOf } from './openings.ts'
+import { hostOpenings, openingsOf } from './openings.ts'
 
 /** What the firewall of one host shall be, with both of its identities. */
 export type Desired = {
@@ -60,11 +59,6 @@ export const settledMembers = (settled: Settled): Sources => {
   return made
 }
 
-const admitsOf = (spec: ClusterSpec, role: Role, coordinator: number | null): Admit[] =>
-  [...openingsOf(spec, role), ...(coordinator === null ? [] : coordinatorOpenings(coordinator, ''))].map(
-    ({ from, proto, ports }) => ({ from, proto, ports }),
-  )
-
 const makeDesired = (
   input: Pick<PlanInput, 'spec' | 'settled'>,
   sources: Sources,
@@ -80,7 +74,11 @@ const makeDesired = (
     nodes: [],
     servers: [],
     admins: firewall.admins,
-    admit: admitsOf(spec, role, host.coordinator),
+    admit: [...openingsOf(spec, role), ...hostOpenings(host, '')].map(({ from, proto, ports }) => ({
+      from,
+      proto,
+      ports,
+    })),
     overlay: [network.pods, network.services],
     ...(host.outside === undefined ? {} : { outside: [...host.outside] }),
     ...(role === 'server' && spec.vip?.by === 'keepalived' ? { vrrp: true } : {}),

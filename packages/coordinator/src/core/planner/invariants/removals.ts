@@ -22,11 +22,21 @@ const takenBy = ({ kind, host, params }: Action): HostId | null => {
 const isLearnerOnly = ({ kind, params }: Action): boolean =>
   kind === 'etcd.remove' && params.only === 'learner'
 
-/** Only a host that the spec no longer means is taken out, or a learner that etcd itself lists as one. */
+/** The member of a server that has another address by now, and no data any more. */
+const isLeftBehind = ({ settled, view }: PlanInput, { kind, params }: Action): boolean =>
+  kind === 'etcd.remove' &&
+  params.ip !== settled.node[params.member]?.ip &&
+  view.hosts[params.member]?.own.k3s?.wasActive === false
+
+/**
+ * Only a host that the spec no longer means is taken out, a learner that etcd itself lists as one, or a
+ * member that its host has left behind.
+ */
 const findUnasked = (input: PlanInput, actions: readonly Action[]): readonly Finding[] =>
   actions.flatMap((action) => {
     const taken = takenBy(action)
-    if (taken === null || input.settled.leaving?.includes(taken) === true) return []
+    if (taken === null || input.settled.leaving?.includes(taken) === true || isLeftBehind(input, action))
+      return []
     if (isLearnerOnly(action) && input.view.hosts[taken]?.heard.listed === 'learner') return []
     return [finding('fatal', say('finding.unasked-removal', { host: nameOf(input, taken) }), [taken])]
   })

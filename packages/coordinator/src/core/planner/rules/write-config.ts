@@ -11,6 +11,7 @@ import {
 } from '@drover/protocol'
 import { configAction } from '../actions/config-action.ts'
 import { type Member, stayersOf } from '../servers/members.ts'
+import { movedFrom } from '../servers/moved.ts'
 import { isOlder, olderServers } from '../servers/older-servers.ts'
 import { type HostDecision, perMember } from './per-member.ts'
 import { hasBinary, hasClaim, hasConfig, isPinned } from '../actions/prepared.ts'
@@ -32,7 +33,7 @@ const isTooEarly = (input: PlanInput, member: Member): boolean => {
 }
 
 const decideHost = (input: PlanInput, member: Member): HostDecision => {
-  if (!hasBinary(input, member) || isTooEarly(input, member)) return null
+  if (!hasBinary(input, member) || isTooEarly(input, member) || movedFrom(input, member) !== null) return null
   if (hasConfig(input, member) && isPinned(input, member)) return null
   const { incarnation, seed } = input.settled
   const why = (config: K3sConfig): Said => whyConfig(input, member, config)

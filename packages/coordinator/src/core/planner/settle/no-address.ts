@@ -1,5 +1,5 @@
 import { type HostView, render, type Said, say } from '@drover/protocol'
-import { chooseAddress, type Wanted } from './address.ts'
+import { addressesText, chooseAddress, type Wanted } from './address.ts'
 
 /** Why a host has no address that fits: it is of the other family, or in another network. */
 export const noAddress = (host: HostView, { network, family }: Wanted): Said => {
@@ -8,5 +8,6 @@ export const noAddress = (host: HostView, { network, family }: Wanted): Said => 
     return say(isSix ? 'finding.only-ipv4' : 'finding.only-ipv6', { host: host.name })
   const iface = host.measured?.value.defaultInterface ?? null
   const byRoute = iface === null ? say('network.no-default') : say('network.default', { iface })
-  return say('finding.no-address', { host: host.name, network: network ?? render(byRoute) })
+  const has = addressesText(host.measured?.value ?? { addresses: [], defaultInterface: null })
+  return say('finding.no-address', { host: host.name, network: network ?? render(byRoute), has })
 }

@@ -74,15 +74,34 @@ const witnessing = (input: SettleInput, chosen: Chosen): Pick<SettledFirewall, '
   return isHost ? { witnesses } : { witnesses: ['operator'], operator }
 }
 
-/** Where outsiders have a way of their own, nodes are known on the interface of their addresses alone. */
-const outsideOf = (
+/**
+ * Where outsiders have a way of their own, nodes are known on the interface of their addresses alone. So it
+ * is where that is a tunnel, whose own port has to be open.
+ */
+const sidesOf = (
   { spec }: SettleInput,
-  guarded: readonly string[],
-  iface: string,
-): Pick<Guarded, 'outside'> => {
-  const outside = spec.network.external === undefined ? [] : guarded.filter((name) => name !== iface)
-  return outside.length === 0 ? {} : { outside }
+  { measured }: HostView,
+  { guarded, iface }: { readonly guarded: readonly string[]; readonly iface: string },
+): Pick<Guarded, 'outside' | 'vpnPort'> => {
+  const vpn = measured?.value.vpns?.find((one) => one.iface === iface)
+  const outside =
+    spec.network.external === undefined && vpn === undefined ? [] : guarded.filter((name) => name !== iface)
+  return {
+    ...(outside.length === 0 ? {} : { outside }),
+    ...(typeof vpn?.port === 'number' ? { vpnPort: vpn.port } : {}),
+  }
 }
+
+/** It stays so: k3s isn't restarted because firewalld is off for a while. */
+const flushedOf = (
+  { spec }: SettleInput,
+  { own }: HostView,
+  before: Guarded | null,
+): Pick<Guarded, 'isFlushed'> =>
+  before?.isFlushed === true ||
+  (own.firewall.frontEnd === 'firewalld' && spec.firewall?.existing !== 'replace')
+    ? { isFlushed: true }
+    : {}
 
 const hostOf = (input: SettleInput, id: HostId, chosen: Chosen): Guarded | null => {
   const host = input.view.hosts[id]
@@ -91,7 +110,12 @@ const hostOf = (input: SettleInput, id: HostId, chosen: Chosen): Guarded | null 
   if (host?.measured === undefined || iface === undefined) return before
   const kept = before === null ? [] : before.guarded
   const guarded = [...new Set([...kept, ...guardedInterfaces(host.measured.value, iface)])].toSorted()
-  return { guarded, coordinator: coordinatorOn(input, host), ...outsideOf(input, guarded, iface) }
+  return {
+    guarded,
+    coordinator: coordinatorOn(input, host),
+    ...sidesOf(input, host, { guarded, iface }),
+    ...flushedOf(input, host, before),
+  }
 }
 
 /**
@@ -114,6 +138,7 @@ export const settleFirewall = (
     why.push(say('firewall.guards', { host: name, interfaces: host.guarded.join(', ') }))
     if (host.outside !== undefined)
       why.push(say('firewall.outside', { host: name, interfaces: host.outside.join(', ') }))
+    if (host.vpnPort !== undefined) why.push(say('firewall.vpn', { host: name, port: host.vpnPort }))
     if (host.coordinator !== null)
       why.push(say('firewall.coordinator', { host: name, port: host.coordinator }))
   }

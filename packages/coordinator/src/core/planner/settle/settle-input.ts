@@ -24,6 +24,8 @@ export type SettleInput = Omit<PlanInput, 'settled'> & {
   readonly approved?: ClusterSpec
   /** A person asked to take over the k3s that runs on the spec's hosts. Absent: nobody did. */
   readonly isAdoption?: true
+  /** A member that has lost its address may get another one. Absent: no person reads the plan for that. */
+  readonly followsAddresses?: true | undefined
   /** Where the coordinator itself is; absent: nothing is known of that. */
   readonly coordinator?: CoordinatorPlace
   /** The address that the drover command came from which asks for the forecast; absent: it is not known. */

@@ -334,13 +334,15 @@ describe('addresses', () => {
 
   it('none that fits is said', () => {
     const away = buildInput({ hosts: [multi], spec: buildSpec({ network: { node: '192.168.0.0/24' } }) })
-    expect(said(away)).toEqual(['fatal one has no address in 192.168.0.0/24'])
+    expect(said(away)).toEqual([
+      'fatal one has no address in 192.168.0.0/24; it has 10.0.0.20 on lan0, fd00::20 on lan0, 10.0.0.21 on lan0, 203.0.113.9 on wan0',
+    ])
     const routeless = buildInput({
       hosts: [buildHost({ name: 'one', measured: { defaultInterface: null } })],
       spec: buildSpec({ network: {} }),
     })
     expect(said(routeless)).toEqual([
-      'fatal one has no address in the network of its default route (it has none: set network.node)',
+      'fatal one has no address in the network of its default route (it has none: set network.node); it has 10.0.0.11 on eth0',
     ])
   })
 

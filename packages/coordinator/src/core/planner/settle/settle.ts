@@ -1,10 +1,9 @@
-import { type Finding, type HostId, type HostView, type Said, say, type Settled } from '@drover/protocol'
-import { holds, parseCidr } from '@drover/protocol'
-import { chooseAddress } from './address.ts'
-import { adoptedHosts, findNoneToAdopt, placeOfNode, runningOn } from './adopted.ts'
+import { type Finding, type HostId, type Said, say, type Settled } from '@drover/protocol'
+import { chooseAddresses } from './node-addresses.ts'
+import { findMoves, moversOf } from './moves.ts'
+import { findVpn } from './vpn.ts'
+import { adoptedHosts, findNoneToAdopt, runningOn } from './adopted.ts'
 import { byTurn } from '../servers/in-turn.ts'
-import { isMeasured } from '../servers/facts.ts'
-import { finding } from '../findings/finding.ts'
 import { findCutOff } from './cut-off.ts'
 import { findLeavingAddons } from './leaving-addons.ts'
 import { findLeaving } from './leaving.ts'
@@ -13,7 +12,6 @@ import { hasRun } from './has-run.ts'
 import { type Assigned, assignRoles } from './roles/assign.ts'
 import { isKept } from './roles/candidate.ts'
 import { isSharedAlike } from '../../spec/shared-options.ts'
-import { noAddress } from './no-address.ts'
 import { settleEtcd } from './settle-etcd.ts'
 import { settleExternal } from './settle-external.ts'
 import { settleGpus } from './settle-gpus.ts'
@@ -33,84 +31,17 @@ export type SettleResult = {
   readonly findings: readonly Finding[]
 }
 
-type Addresses = {
-  readonly node: Settled['node']
-  readonly why: readonly Said[]
-  readonly findings: readonly Finding[]
-}
-type Place = Settled['node'][HostId]
-
-type Answer = { readonly place: Place | null; readonly why: Said | null; readonly found: Finding | null }
-
-const without = (said: Said, id: HostId): Answer => ({
-  place: null,
-  why: null,
-  found: finding('fatal', said, [id]),
-})
-
-/** The address of a member stays; that the spec now names another network is said. */
-const keptAddress = ({ previous, view, spec }: SettleInput, id: HostId): Answer | null => {
-  const place = previous?.node[id]
-  if (previous === null || place === undefined || !isKept(view, previous, id)) return null
-  const cidr = parseCidr(spec.network.node ?? '')
-  const moved = cidr !== null && !holds(cidr, place.ip)
-  return {
-    place,
-    why: null,
-    found: moved
-      ? finding('fatal', say('finding.immutable', { field: 'network.node', was: place.ip }), [id])
-      : null,
-  }
-}
-
-const freshAddress = (input: SettleInput, host: HostView, id: HostId): Answer => {
-  const { node: network, pods } = input.spec.network
-  if (!isMeasured(host, input.now)) return without(say('finding.no-inventory', { host: host.name }), id)
-  const wanted = { network, family: parseCidr(pods)?.family ?? 4 }
-  const chosen = chooseAddress(host, wanted)
-  return chosen === null
-    ? without(noAddress(host, wanted), id)
-    : { place: { ip: chosen.ip, iface: chosen.iface }, why: chosen.why, found: null }
-}
-
-/** The Node of a k3s that runs keeps its address. */
-const foundAddress = (input: SettleInput, adopts: Settled['adopts'], id: HostId): Answer | null => {
-  const existing = runningOn(input, adopts, id)
-  const place = existing === undefined ? null : placeOfNode(input, id, existing)
-  return place === null ? null : { place, why: null, found: null }
-}
-
-const addressOf = (input: SettleInput, adopts: Settled['adopts'], id: HostId): Answer => {
-  const host = input.view.hosts[id]
-  const found = foundAddress(input, adopts, id)
-  if (found !== null) return found
-  const kept = keptAddress(input, id)
-  if (kept !== null) return kept
-  return host === undefined ? { place: null, why: null, found: null } : freshAddress(input, host, id)
-}
-
-const chooseAddresses = (
-  input: SettleInput,
-  adopts: Settled['adopts'],
-  ids: readonly HostId[],
-): Addresses => {
-  const answers = ids.map((id) => [id, addressOf(input, adopts, id)] as const)
-  return {
-    node: Object.fromEntries(
-      answers.flatMap(([id, { place }]) => (place === null ? [] : [[id, place] as const])),
-    ),
-    why: answers.flatMap(([, { why }]) => (why === null ? [] : [why])),
-    findings: answers.flatMap(([, { found }]) => (found === null ? [] : [found])),
-  }
-}
-
 type Seed = Pick<Settled, 'seed' | 'incarnation'>
 
 /**
  * The first server that stays and votes, in the order in which they join: it has the data, so that it never
  * makes a cluster anew.
  */
-const heirOf = (input: SettleInput, { roles, leaving }: Assigned): HostId | undefined => {
+const heirOf = (
+  input: SettleInput,
+  { roles }: Assigned,
+  leaving: ReadonlySet<HostId>,
+): HostId | undefined => {
   if (input.previous?.etcd === undefined) return undefined
   const { voting } = standingServers(input, { roles: Object.fromEntries(roles), leaving: [...leaving] })
   const members = voting.map((id) => ({ id, name: input.view.hosts[id]?.name ?? id }))
@@ -118,19 +49,20 @@ const heirOf = (input: SettleInput, { roles, leaving }: Assigned): HostId | unde
 }
 
 /**
- * The seed of a cluster that exists stays while it is a member, and leaves its place to one that votes. As
- * long as nothing was started any server can be it; who has promised itself to the one before promises anew,
- * in the next incarnation.
+ * The seed of a cluster that exists stays while it is a member at its address, and leaves its place to one
+ * that votes. As long as nothing was started any server can be it; who has promised itself to the one before
+ * promises anew, in the next incarnation.
  */
-const chooseSeed = (input: SettleInput, assigned: Assigned): Seed => {
+const chooseSeed = (input: SettleInput, assigned: Assigned, movers: readonly HostId[]): Seed => {
   const { previous, incarnation } = input
-  const { roles, leaving } = assigned
+  const { roles } = assigned
+  const leaving = new Set([...assigned.leaving, ...movers])
   const first = [...roles].find(([id, role]) => role === 'server' && !leaving.has(id))?.[0] ?? ('' as HostId)
   if (previous === null) return { seed: first, incarnation }
   const isMember = roles.get(previous.seed) === 'server'
   if (isMember && !leaving.has(previous.seed)) return { seed: previous.seed, incarnation }
   if (isMember && hasRun(input, previous))
-    return { seed: heirOf(input, assigned) ?? previous.seed, incarnation }
+    return { seed: heirOf(input, assigned, leaving) ?? previous.seed, incarnation }
   return { seed: first, incarnation: incarnation + 1 }
 }
 
@@ -149,12 +81,14 @@ const distinctSaid = (all: readonly Said[]): readonly Said[] => [
 ]
 
 /** Why those who stay were chosen when they were. */
-const earlierWhy = ({ previous, view }: SettleInput): readonly Said[] => {
+const earlierWhy = ({ previous, view }: SettleInput, node: Settled['node']): readonly Said[] => {
   if (previous === null) return []
   const ids = Object.keys(previous.roles) as HostId[]
   const stays = new Set(ids.filter((id) => isKept(view, previous, id)).map((id) => view.hosts[id]?.name))
+  const places = new Set(Object.values(node).map(({ ip, iface }) => `${ip} ${iface}`))
   return previous.why.filter(
     ({ code, args }) =>
+      (!code.startsWith('address.') || places.has(`${String(args['ip'])} ${String(args['iface'])}`)) &&
       !/^(?:external|firewall|gpu)\./.test(code) &&
       typeof args['host'] === 'string' &&
       stays.has(args['host']),
@@ -176,9 +110,12 @@ const inOrder = (roles: Assigned['roles']): Settled['roles'] => {
   ])
 }
 
-/** Raised by one where agents have to start again, since they take over settings that have changed. */
-const sharedOf = ({ previous, approved, spec }: SettleInput): number =>
-  (previous?.shared ?? 0) + (approved === undefined || isSharedAlike(approved, spec) ? 0 : 1)
+/**
+ * Raised by one where agents have to start again, since they take over settings that have changed, or their
+ * only server has another address.
+ */
+const sharedOf = ({ previous, approved, spec }: SettleInput, isMoved: boolean): number =>
+  (previous?.shared ?? 0) + (!isMoved && (approved === undefined || isSharedAlike(approved, spec)) ? 0 : 1)
 
 /** What a spec says nothing of: who is gone for good, and what was rotated. */
 const keptThrough = ({ previous }: SettleInput): Pick<Settled, 'lost' | 'rotated'> => ({
@@ -217,12 +154,13 @@ export const settle = (given: SettleInput): SettleResult => {
   const assigned = assignRoles(input)
   const roles = inOrder(assigned.roles)
   const ids = Object.keys(roles) as HostId[]
-  const { seed, incarnation } = chooseSeed(input, assigned)
   const adopted = adoptedHosts(input, assigned)
   const addresses = chooseAddresses(input, adopted.adopts, ids)
+  const movers = moversOf(input, addresses.node)
+  const { seed, incarnation } = chooseSeed(input, assigned, movers)
   const apiEndpoint = chooseEndpoint(input, assigned, { seed, node: addresses.node })
   const etcd = settleEtcd(input, roles, runningOn(input, adopted.adopts, seed))
-  const shared = sharedOf(input)
+  const shared = sharedOf(input, movers.includes(seed))
   const { gpus, why: whyGpus } = settleGpus(input, roles)
   const outer = settleExternal(input, { roles, node: addresses.node })
   const guard = settleFirewall(input, { roles, node: addresses.node })
@@ -242,7 +180,7 @@ export const settle = (given: SettleInput): SettleResult => {
     ...(etcd === null ? {} : { etcd: etcd.timing }),
     ...(guard === null ? {} : { firewall: guard.firewall }),
     why: distinctSaid([
-      ...earlierWhy(input),
+      ...earlierWhy(input, addresses.node),
       ...assigned.why,
       ...addresses.why,
       ...outer.why,
@@ -255,6 +193,8 @@ export const settle = (given: SettleInput): SettleResult => {
   const findings = [
     ...findNoneToAdopt(input, settled),
     ...findServersFit(input, settled),
+    ...findMoves(input, settled),
+    ...findVpn(input, settled),
     ...findVip(input, settled),
     ...findAnnounced(input, settled),
     ...findPortClashes(input),

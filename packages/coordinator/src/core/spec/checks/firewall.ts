@@ -1,11 +1,15 @@
 import { type ClusterSpec, mergeCidrs, opensOf, overlaps, parseCidr } from '@drover/protocol'
 import type { Wrong } from '../fault.ts'
 import { optionsFor } from '../options.ts'
+import { backendPath, overlayOf } from '../overlay.ts'
 
 type Firewall = NonNullable<ClusterSpec['firewall']>
 
-/** Ports that would hand the cluster to whoever reaches them: etcd, kubelet, pod network, k3s's own registry. */
-const NEVER_OPEN = { tcp: [2379, 2380, 5001, 10250], udp: [8472, 51820, 51821] } as const
+/**
+ * Ports that would hand the cluster to whoever reaches them: etcd, kubelet, VXLAN, k3s's own registry.
+ * WireGuard answers nobody without a key.
+ */
+const NEVER_OPEN = { tcp: [2379, 2380, 5001, 10250], udp: [8472] } as const
 
 /**
  * The pod networks that arrive as they are, not wrapped between nodes, cannot be told from strangers'
@@ -78,12 +82,11 @@ const checkNodePorts = (spec: ClusterSpec): readonly Wrong[] => {
 }
 
 const checkBackend = (spec: ClusterSpec): readonly Wrong[] => {
-  const backend = optionsFor(spec, 'server')['flannel-backend']
+  const { backend } = overlayOf(spec)
   if (spec.firewall === undefined || !UNGUARDED.includes(backend)) return []
-  const field = Object.hasOwn(spec.serverOptions, 'flannel-backend') ? 'serverOptions' : 'options'
   return [
     {
-      path: [field, 'flannel-backend'],
+      path: backendPath(spec),
       value: backend,
       reason:
         "can't be used with firewall: traffic from pods on other nodes would arrive unencapsulated and be blocked as foreign; use vxlan or wireguard-native",

@@ -66,6 +66,20 @@ const families = (spec: ClusterSpec): readonly Wrong[] => {
   })
 }
 
+const twoBackends = (spec: ClusterSpec): readonly Wrong[] =>
+  (['options', 'serverOptions'] as const).flatMap((field) => {
+    const [value, { flannel }] = [spec[field]['flannel-backend'], spec.network]
+    return value === undefined || flannel === undefined || value === flannel
+      ? []
+      : [
+          {
+            path: [field, 'flannel-backend'],
+            value,
+            reason: `differs from network.flannel ${flannel}: remove it`,
+          },
+        ]
+  })
+
 /** Ranges that no cluster can use, that overlap each other, or that are of two families. */
 export const checkNetwork = (spec: ClusterSpec): readonly Wrong[] => {
   const { pods, services, node = '', external = '' } = spec.network
@@ -75,6 +89,7 @@ export const checkNetwork = (spec: ClusterSpec): readonly Wrong[] => {
     ...checkOne('pods', pods),
     ...checkOne('services', services),
     ...families(spec),
+    ...twoBackends(spec),
   ]
   if (overlaps(pods, services))
     wrong.push({ path: ['network', 'services'], value: services, reason: `overlaps network.pods ${pods}` })

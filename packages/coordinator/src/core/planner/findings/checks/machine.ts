@@ -1,5 +1,6 @@
 import { compareVersions, type Role } from '@drover/protocol'
 import { optionsFor } from '../../../spec/options.ts'
+import { overlayOf } from '../../../spec/overlay.ts'
 import type { Check } from './check.ts'
 
 /** What the k3s requirements page asks for. */
@@ -70,8 +71,7 @@ const TABLES = [['iptable_nat'], ['nf_tables', 'nft_compat']]
 export const checkModules: Check = ({ measured: { modules = {} }, spec }) => {
   if (Object.keys(modules).length === 0) return null
   const isMissing = (name: string): boolean => modules[name] === 'missing'
-  const backend = optionsFor(spec, 'server')['flannel-backend'] ?? 'vxlan'
-  const wanted = backend === 'vxlan' ? [...MODULES, 'vxlan'] : MODULES
+  const wanted = [...MODULES, ...overlayOf(spec).modules]
   const missing = [
     ...wanted.filter(isMissing),
     ...(TABLES.every((names) => names.some(isMissing)) ? ['iptable_nat'] : []),

@@ -48,10 +48,12 @@ export const checkCloudSetup: Check = ({ measured: { traits } }) => {
   return units.length === 0 ? [] : [['asks', { units: units.join(' ') }]]
 }
 
+const MERGE = 'add firewall to the spec, which opens the ports in it'
+
 const toTurnOff = (other: string): string => {
-  if (other.startsWith('ufw')) return 'turn it off with sudo ufw disable'
+  if (other.startsWith('ufw')) return `${MERGE}, or turn it off with sudo ufw disable`
   return other.startsWith('firewalld')
-    ? 'turn it off with sudo systemctl disable --now firewalld'
+    ? `${MERGE}, or turn it off with sudo systemctl disable --now firewalld`
     : 'take away the rule that drops everything else'
 }
 

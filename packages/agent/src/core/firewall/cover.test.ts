@@ -1,0 +1,21 @@
+import { holds, parseCidr } from '@drover/protocol'
+import { expect, it } from 'vitest'
+import { cover } from './cover.ts'
+
+it('keeps a few addresses and networks as they are, in both families', () => {
+  expect(cover(['10.0.0.12', 'fd00::11', '192.0.2.0/24', '10.0.0.11/32'], 3)).toEqual([
+    '10.0.0.11',
+    '10.0.0.12',
+    '192.0.2.0/24',
+    'fd00::11',
+  ])
+})
+
+it('holds a thousand members in the few networks that they are in', () => {
+  const all = Array.from({ length: 1_000 }, (_, at) => `10.7.${String(at % 5)}.${String(1 + (at % 251))}`)
+  const networks = cover(all, 12)
+  expect(networks).toEqual([0, 1, 2, 3, 4].map((third) => `10.7.${String(third)}.0/24`))
+  expect(
+    all.filter((ip) => !networks.flatMap((one) => parseCidr(one) ?? []).some((cidr) => holds(cidr, ip))),
+  ).toEqual([])
+})

@@ -1,0 +1,62 @@
+import type { Pass } from './passes.ts'
+
+const COMMENT = 'drover'
+/** As ufw stores it. */
+const STORED_COMMENT = 'comment=64726f766572'
+/** One rule takes 15 ports, of which a range is two. */
+const PORTS_A_RULE = 7
+
+const anywhere = (like: string): string => (like.includes(':') ? '::/0' : '0.0.0.0/0')
+
+/**
+ * The rules for a pass, each as ufw notes it in its file: action, protocol, ports, destination, source port,
+ * source, direction.
+ */
+export const ufwRulesOf = (pass: Pass): readonly string[] => {
+  const { from } = pass
+  const all = `any any ${anywhere(from)} any ${from} in`
+  if (pass.kind === 'pods')
+    return [`allow ${all}`, `route:allow ${all}`, `route:allow any any ${from} any ${anywhere(from)} in`]
+  // ufw knows the protocol only from 0.36.2 on.
+  if (pass.kind === 'vrrp') return [`allow ${all}`]
+  const ports = pass.ports.map((one) => String(one).replace('-', ':'))
+  return ports
+    .flatMap((_, at) => (at % PORTS_A_RULE === 0 ? [ports.slice(at, at + PORTS_A_RULE).join(',')] : []))
+    .map((some) => `allow ${pass.kind} ${some} ${anywhere(from)} any ${from} in`)
+}
+
+/** The words after `ufw` that add or delete a rule. */
+export const ufwCommand = (does: 'add' | 'delete', rule: string): readonly string[] => {
+  const [, proto, ports, to, , from] = rule.split(' ')
+  return [
+    ...(rule.startsWith('route:') ? ['route'] : []),
+    ...(does === 'delete' ? ['delete'] : []),
+    'allow',
+    ...(proto === 'any' ? [] : ['proto', proto]),
+    'from',
+    from,
+    'to',
+    to,
+    ...(ports === 'any' ? [] : ['port', ports]),
+    ...(does === 'add' ? ['comment', COMMENT] : []),
+  ].map(String)
+}
+
+/**
+ * The rules of user.rules or user6.rules: Drover's, and what its rules would be that are like somebody else's
+ * but for the action. ufw would put ours in the place of those.
+ */
+export const parseUfwRules = (
+  text: string,
+): { readonly ours: readonly string[]; readonly taken: readonly string[] } => {
+  const all = [...text.matchAll(/^### tuple ### (route:)?\S+ (.+?)(?: (comment=\S*))?$/gm)].map(
+    ([, route = '', rest = '', comment]) => ({
+      rule: `${route}allow ${rest}`,
+      isOurs: comment === STORED_COMMENT,
+    }),
+  )
+  return {
+    ours: all.filter(({ isOurs }) => isOurs).map(({ rule }) => rule),
+    taken: all.filter(({ isOurs }) => !isOurs).map(({ rule }) => rule),
+  }
+}

@@ -1,0 +1,85 @@
+import {
+  firewalldRulesOf,
+  parsePolicy,
+  POLICIES,
+  type Policy,
+} from '../../../core/firewall/firewalld-rules.ts'
+import type { PartsReader, PartsWriter } from '../../parts.ts'
+import { type AbsolutePath, absolutePath } from '../../path.ts'
+import { runUnconfined } from '../../run-unconfined.ts'
+import { type FrontEnd, without } from '../front-end.ts'
+
+const NAMES = Object.keys(POLICIES) as readonly Policy[]
+/** After the rules of zones, so that an admin's denials and bans win, and before a zone rejects the rest. */
+const PRIORITY = 100
+
+const fileOf = (policy: Policy, ending = ''): AbsolutePath =>
+  absolutePath(`/etc/firewalld/policies/${policy}.xml${ending}`)
+
+const run = (host: PartsWriter, ...args: readonly string[]): Promise<string> =>
+  runUnconfined(host.tools, ['firewall-cmd', ...args])
+
+const readOurs = async (host: PartsReader, policy: Policy): Promise<readonly string[]> =>
+  parsePolicy(policy, (await host.files.text(fileOf(policy))) ?? '')
+
+/** Policies of our own leave the files of zones alone. firewalld takes a new one only by a reload. */
+const makePolicies = async (host: PartsWriter): Promise<void> => {
+  for (const policy of NAMES) {
+    if ((await readOurs(host, policy)).length > 0) continue
+    if (!(await host.files.has(fileOf(policy)))) await run(host, '--permanent', `--new-policy=${policy}`)
+    const own = ['--permanent', `--policy=${policy}`]
+    await run(host, ...own, `--set-priority=${String(PRIORITY)}`)
+    await run(host, ...own, '--add-ingress-zone=ANY')
+    await run(host, ...own, `--add-egress-zone=${POLICIES[policy]}`)
+  }
+  if (without(NAMES, (await run(host, '--get-policies')).split(/\s+/)).length > 0) await run(host, '--reload')
+}
+
+/** Without a reload, which would flush k3s's rules. The file comes last: it is what tells that all is done. */
+const change = async (host: PartsWriter, does: 'add' | 'remove', rules: readonly string[]): Promise<void> => {
+  for (const policy of NAMES) {
+    const own = rules.filter((rule) => rule.startsWith(`${policy} `))
+    const args = [
+      `--policy=${policy}`,
+      ...own.map((rule) => `--${does}-rich-rule=${rule.slice(policy.length + 1)}`),
+    ]
+    if (own.length === 0) continue
+    await run(host, ...args)
+    await run(host, '--permanent', ...args)
+  }
+}
+
+/** Needs policies, which came with 0.9. */
+export const firewalld: FrontEnd = {
+  name: 'firewalld',
+  whyOn: async (host) => {
+    if ((await host.tools.which('firewall-cmd')) === null) return null
+    const { active } = await host.units.state('firewalld')
+    return active === 'active' || active === 'activating' || active === 'reloading'
+      ? 'its service is active'
+      : null
+  },
+  mark: /^firewalld|\bINPUT_ZONES\b/,
+  compare: async (host, passes) => {
+    const ours = (await Promise.all(NAMES.map((policy) => readOurs(host, policy)))).flat()
+    const wanted = passes.flatMap(firewalldRulesOf)
+    return { lacking: without(wanted, ours), surplus: without(ours, wanted) }
+  },
+  add: async (host, rules) => {
+    await makePolicies(host)
+    await change(host, 'add', rules)
+  },
+  remove: (host, rules) => change(host, 'remove', rules),
+  // The empty policies that it still has in memory go with its next reload.
+  forget: async (host) => {
+    for (const policy of NAMES)
+      for (const ending of ['', '.old']) await host.files.remove(fileOf(policy, ending))
+  },
+  turn: async (host, to) =>
+    void (await runUnconfined(host.tools, [
+      'systemctl',
+      to === 'on' ? 'enable' : 'disable',
+      '--now',
+      'firewalld',
+    ])),
+}

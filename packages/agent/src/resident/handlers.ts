@@ -1,0 +1,60 @@
+import type { ForAgent, FromAgent, ToAgent, ToCoordinator } from '@drover/protocol'
+import type { LogSources } from '../host/log-sources.ts'
+import type { Orders } from '../runner/executor.ts'
+import { collectYoung } from './collect-young.ts'
+import type { startFactsReporter } from './facts-reporter.ts'
+import type { startInventoryReporter } from './inventory-reporter.ts'
+import type { PathProber } from './paths/path-prober.ts'
+import { probe } from './probe.ts'
+import { readLogs } from './read-logs.ts'
+import { searchLogs } from './search-logs.ts'
+
+/** What the agent does with each message of its coordinator; it resolves when the message is taken over. */
+export type Handlers = { readonly [T in ToAgent]: (body: ForAgent<T>) => Promise<void> }
+
+type HandlerParts = {
+  readonly logs: LogSources
+  readonly paths: PathProber
+  readonly orders: Orders
+  readonly facts: ReturnType<typeof startFactsReporter>
+  readonly inventory: ReturnType<typeof startInventoryReporter>
+  readonly send: <T extends ToCoordinator>(t: T, body: FromAgent<T>) => Promise<void>
+  readonly onError: (error: unknown) => void
+}
+
+/** One handler for each message. */
+export const handlersOf = ({
+  logs,
+  paths,
+  orders,
+  facts,
+  inventory,
+  send,
+  onError,
+}: HandlerParts): Handlers => {
+  /** Questions take a while and are nothing to keep: who is cut off meanwhile asks again. */
+  const answer = async <T extends ToCoordinator>(
+    t: T,
+    parts: Promise<readonly FromAgent<T>[]>,
+  ): Promise<void> => {
+    const sendAll = async (): Promise<void> => {
+      for (const part of await parts) await send(t, part)
+    }
+    sendAll().catch(onError).finally(collectYoung)
+  }
+  return {
+    order: (body) => {
+      paths.close() // it may start k3s, which needs the ports
+      return orders.submit(body)
+    },
+    observe: async (body) => facts.observe(body),
+    'inventory.refresh': async () => inventory.collect([], true),
+    'logs.read': (body) => answer('logs.chunk', readLogs(logs, body)),
+    'logs.search': (body) => answer('logs.found', searchLogs(logs, body, Date.now())),
+    probe: (body) => answer('probed', whole(probe(body))),
+    'paths.listen': (body) => answer('paths.listening', whole(paths.listen(body, orders.open() === 0))),
+    'paths.probe': (body) => answer('paths.probed', whole(paths.probe(body))),
+  }
+}
+
+const whole = async <T>(answer: Promise<T>): Promise<readonly T[]> => [await answer]

@@ -1,0 +1,63 @@
+import { randomUUID } from 'node:crypto'
+import { createSocket } from 'node:dgram'
+import { once } from 'node:events'
+import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
+import { loopbackHost } from '@drover/test/kit/resident/loopback-host.ts'
+import { expect, it, onTestFinished } from 'vitest'
+import { createPathProber, type PathProber, type ProbedHost } from './path-prober.ts'
+
+const [FROM, TO] = ['127.0.71.1', '127.0.71.2']
+const PORTS = [
+  { proto: 'tcp', port: 26_443 },
+  { proto: 'udp', port: 28_472 },
+] as const
+const key = randomUUID()
+
+const far = (change: Partial<ProbedHost> = {}): PathProber => {
+  const prober = createPathProber(loopbackHost(TO, change))
+  onTestFinished(prober.close)
+  return prober
+}
+const listen = (prober: PathProber, forMs = 20_000, isAtRest = true) =>
+  prober.listen({ id: 'l', key, ip: TO, ports: [...PORTS], pods: '10.42.0.0/16', forMs }, isAtRest)
+const probe = async (asKey = key, change: Partial<ProbedHost> = {}) => {
+  const to = [{ host: hostIdOf('far'), ip: TO, ports: [...PORTS], overlay: null, pod: null }]
+  const asked = { id: 'p', key: asKey, from: FROM, fromOverlay: null, withinMs: 10_000, to }
+  return (await createPathProber(loopbackHost(FROM, change)).probe(asked)).paths[0]
+}
+
+it('answers while it is asked to, and gives its ports back after', async () => {
+  const prober = far()
+  expect((await listen(prober)).ports).toEqual(PORTS)
+  expect(await probe()).toMatchObject({
+    ports: ['open', 'open'],
+    underlay: { lost: 0, mtu: 1_500, pathMtu: 1_500 },
+  })
+  expect((await listen(prober, 0)).ports).toEqual(PORTS)
+  expect(await probe()).toMatchObject({ ports: ['refused', 'refused'], underlay: null })
+})
+
+it('is silent to a datagram with another key', async () => {
+  await listen(far())
+  expect((await probe(randomUUID()))?.ports).toEqual(['open', 'timeout'])
+})
+
+it("takes none of k3s's ports where k3s has run or an order is open, and tells when it gave them back early", async () => {
+  expect((await listen(far({ hasK3s: async () => true }))).ports).toEqual([])
+  expect((await listen(far(), 20_000, false)).ports).toEqual([])
+  const prober = far()
+  await listen(prober)
+  prober.close()
+  expect((await listen(prober, 0)).ports).toEqual([])
+})
+
+it('finds to the byte what a path drops in silence, and believes a router that names less', async () => {
+  const narrow = createSocket('udp4').on('message', (data, from) => {
+    if (data.length + 28 <= 1_397) narrow.send(data.subarray(0, 38), from.port, from.address)
+  })
+  onTestFinished(() => void narrow.close())
+  await once(narrow.bind(PORTS[1].port, TO), 'listening')
+  expect((await probe())?.underlay).toMatchObject({ pathMtu: 1_397 })
+  const told = await probe(key, { learnedMtus: async () => new Map([[TO, 1_280]]) })
+  expect(told?.underlay).toMatchObject({ pathMtu: 1_280 })
+})

@@ -1,0 +1,76 @@
+import { once } from 'node:events'
+import { createServer } from 'node:net'
+import { ECHO, udpSocketFor } from './echo.ts'
+
+/** Where something is to answer; port 0: any that is free. */
+export type Place = { readonly proto: 'tcp' | 'udp'; readonly ip: string; readonly port: number }
+
+/** Sockets that answer probes for a short while; several probes at once share them. */
+export type Responders = {
+  /** Lets datagrams with a key be answered for so many ms more. With the last key all sockets go. */
+  readonly admit: (key: string, forMs: number) => void
+  /** Answers at a place from now on; gives the port, or null where somebody else has it. */
+  readonly open: (place: Place) => Promise<number | null>
+  /** The port at which it has answered all the time since a key was first admitted; null: none. */
+  readonly portFor: (key: string, place: Place) => Promise<number | null>
+  /** Gives all ports back. */
+  readonly close: () => void
+}
+
+type Open = { readonly port: Promise<number | null>; readonly close: () => void }
+
+const portOf = (socket: NodeJS.EventEmitter & { address: () => unknown }): Open['port'] =>
+  once(socket, 'listening').then(
+    () => (socket.address() as { readonly port: number }).port,
+    () => null,
+  )
+
+const openTcp = ({ ip, port }: Place): Open => {
+  const server = createServer((socket) => socket.destroy()).on('error', () => undefined)
+  return { port: portOf(server.listen({ host: ip, port })), close: () => void server.close() }
+}
+
+const openUdp = ({ ip, port }: Place, isKey: (key: string) => boolean): Open => {
+  const socket = udpSocketFor(ip).on('error', () => undefined)
+  socket.on('message', (data, from) => {
+    if (data.length >= ECHO.head && isKey(data.toString('latin1', 0, ECHO.key)))
+      socket.send(data.subarray(0, ECHO.head), from.port, from.address)
+  })
+  return { port: portOf(socket.bind({ address: ip, port })), close: () => void socket.close() }
+}
+
+const nameOf = ({ proto, ip, port }: Place): string => `${proto} ${ip} ${String(port)}`
+
+/** Nothing is open at first. */
+export const createResponders = (): Responders => {
+  const keys = new Map<string, NodeJS.Timeout>()
+  const sockets = new Map<string, Open>()
+  const has = (key: string): boolean => keys.has(key)
+  const close = (): void => {
+    for (const timer of keys.values()) clearTimeout(timer)
+    for (const socket of sockets.values()) socket.close()
+    keys.clear()
+    sockets.clear()
+  }
+  const forget = (key: string): void => {
+    clearTimeout(keys.get(key))
+    keys.delete(key)
+    if (keys.size === 0) close()
+  }
+  return {
+    close,
+    admit: (key, forMs) => {
+      clearTimeout(keys.get(key))
+      if (forMs === 0) forget(key)
+      else keys.set(key, setTimeout(forget, forMs, key).unref())
+    },
+    open: async (place) => {
+      if (keys.size === 0) return null
+      const socket =
+        sockets.get(nameOf(place)) ?? (place.proto === 'tcp' ? openTcp(place) : openUdp(place, has))
+      sockets.set(nameOf(place), socket)
+      return socket.port
+    },
+    portFor: async (key, place) => (has(key) ? ((await sockets.get(nameOf(place))?.port) ?? null) : null),
+  }
+}

@@ -1,0 +1,38 @@
+import { DroverError } from '@drover/protocol'
+import type { HostReader } from '../host/host.ts'
+import { blocked, type Check, type StepContext, type StepModule } from './step.ts'
+
+const check = async (host: HostReader, { params }: StepContext<'firewall.replace'>): Promise<Check> => {
+  const { frontEnd, turn } = params
+  const isNoted = (await host.firewall.replaced()) === frontEnd
+  if (turn === 'on')
+    return isNoted
+      ? { is: 'needed', said: 'Drover has turned it off' }
+      : { is: 'satisfied', said: "Drover hasn't turned it off" }
+  if ((await host.firewall.kept()) === null)
+    return blocked('firewall.other-rules', 'no rules from Drover are kept, so the host would be left open')
+  if ((await host.firewall.inCharge())?.frontEnd !== frontEnd) return { is: 'satisfied', said: 'it is off' }
+  return { is: isNoted ? 'partial' : 'needed', said: 'it is on' }
+}
+
+/** Turns ufw or firewalld off where Drover's rules are kept, or on again. */
+export const firewallReplace: StepModule<'firewall.replace'> = {
+  kind: 'firewall.replace',
+  check,
+  note: async () => ({}),
+  apply: async (host, { params }) => {
+    await host.firewall.turn(params.frontEnd, params.turn)
+    await host.firewall.align()
+    return null
+  },
+  verify: async (host, context) => {
+    const { is, said } = await check(host, context)
+    if (is !== 'satisfied')
+      throw new DroverError('step.tool', `${context.params.frontEnd} isn't as ordered: ${said}`)
+    return {}
+  },
+  undo: async (host, { params }) => {
+    await host.firewall.turn(params.frontEnd, params.turn === 'off' ? 'on' : 'off')
+    await host.firewall.align()
+  },
+}

@@ -1,0 +1,62 @@
+import { K3S } from '@drover/protocol'
+import { type PortMapping, portMappingOf } from '../core/k3s/port-mappings.ts'
+import type { HostReader, HostWriter } from '../host/host.ts'
+import { absolutePath, below } from '../host/path.ts'
+import { runUnconfined } from '../host/run-unconfined.ts'
+import { K3S_TOOLS, TOOL_FOLDERS } from '../host/tools.ts'
+
+const RESULTS = absolutePath('/var/lib/cni/results')
+const PLUGINS = `${K3S.data}/data/current/bin`
+
+/** The files of pods never change, and are looked at every few seconds. */
+const KNOWN = new WeakMap<HostReader, ReadonlyMap<string, PortMapping | null>>()
+
+const readMappings = async (host: HostReader): Promise<readonly PortMapping[]> => {
+  const [before, now] = [KNOWN.get(host), new Map<string, PortMapping | null>()]
+  for (const name of (await host.files.list(RESULTS)) ?? []) {
+    const known = before?.get(name)
+    const text = known === undefined ? await host.files.text(below(RESULTS, name)) : null
+    if (known !== undefined) now.set(name, known)
+    else if (text?.trimEnd().endsWith('}') === true)
+      now.set(
+        name,
+        portMappingOf(text, (coded) => Buffer.from(coded, 'base64').toString()),
+      )
+  }
+  KNOWN.set(host, now)
+  return [...now.values()].filter((one) => one !== null)
+}
+
+/**
+ * As k3s does: the host's iptables, else its own. Null where that can't say; 1 is its code for a missing
+ * chain.
+ */
+const readChain = async (host: HostReader, family: 4 | 6): Promise<string | null> => {
+  const name = family === 4 ? 'iptables' : 'ip6tables'
+  const tool = (await host.tools.has(name)) ? name : (`k3s/${name}` as const)
+  if (!(await host.tools.has(tool))) return null
+  const { code, stdout } = await host.tools.read(tool, ['-t', 'nat', '-S', 'CNI-HOSTPORT-DNAT'])
+  return code === 0 || code === 1 ? stdout : null
+}
+
+/**
+ * Pods that run, and to which their host ports no longer lead: whoever flushes iptables takes those rules for
+ * good.
+ */
+export const readUnmapped = async (host: HostReader): Promise<readonly PortMapping[]> => {
+  const [all, unmapped] = [await readMappings(host), [] as PortMapping[]]
+  for (const [family, pods] of Map.groupBy(all, (one) => one.family)) {
+    const chain = await readChain(host, family)
+    for (const pod of pods)
+      if (chain?.includes(pod.id) === false && (await host.files.has(absolutePath(pod.netns))))
+        unmapped.push(pod)
+  }
+  return unmapped
+}
+
+/** Has the plugin that made their rules make them again; the pods go on running. */
+export const mapAgain = async (host: HostWriter, pods: readonly PortMapping[]): Promise<void> => {
+  const found = { CNI_PATH: PLUGINS, PATH: [...TOOL_FOLDERS, K3S_TOOLS].join(':') }
+  for (const { env, stdin } of pods)
+    await runUnconfined(host.tools, [`${PLUGINS}/portmap`], { env: { ...env, ...found }, stdin })
+}

@@ -1,0 +1,42 @@
+import { type ClusterSpec, type HostId, PATH_LIMITS, type Role, type Said } from '@drover/protocol'
+import { clusterPorts } from '../planner/firewall/cluster-ports.ts'
+
+/** A host that takes part in a probe. */
+export type End = {
+  readonly id: HostId
+  readonly name: string
+  readonly role: Role
+  readonly ip: string
+  readonly iface: string
+}
+
+/** A port that k3s needs, and what for. */
+export type Needed = { readonly proto: 'tcp' | 'udp'; readonly port: number; readonly why: Said }
+
+/** The ports that a host of one role has to reach on one of another. */
+export const neededPorts = (spec: ClusterSpec, from: Role, to: Role): readonly Needed[] =>
+  clusterPorts(spec, to)
+    .filter((opening) => opening.from === 'nodes' || from === 'server')
+    .flatMap(({ proto, ports, why }) => ports.map((port) => ({ proto, port: Number(port), why })))
+    .slice(0, PATH_LIMITS.ports)
+
+/** In a large cluster each agent probes the servers and so many other agents. */
+const NEIGHBOURS = 4
+
+/** True where each can't probe all others. */
+export const isSampled = (all: readonly End[]): boolean => all.length > PATH_LIMITS.peers + 1
+
+/**
+ * Whom the host at a place of the list probes. Each begins with the one after it, so that not all turn to the
+ * same host at once. In a sample every host is probed by some agents, and a share of them by each server.
+ */
+export const peersOf = (all: readonly End[], at: number): readonly End[] => {
+  const others = [...all.slice(at + 1), ...all.slice(0, at)]
+  if (!isSampled(all)) return others
+  const [servers, agents] = [others.filter(isServer), others.filter((one) => !isServer(one))]
+  if (all[at]?.role !== 'server') return [...servers, ...agents.slice(0, NEIGHBOURS)]
+  const every = Math.ceil(agents.length / (PATH_LIMITS.peers - servers.length))
+  return [...servers, ...agents.filter((_, index) => index % every === at % every)]
+}
+
+const isServer = ({ role }: End): boolean => role === 'server'

@@ -1,0 +1,43 @@
+import type { Context } from './context.ts'
+import { checkNetwork } from './intake/check-network.ts'
+import type { ClusterRow } from './store/clusters.ts'
+
+/**
+ * In ms. Routes of the pod network take a moment after a run; what was wrong is soon looked at again, so that
+ * `drover status` stops naming it; and the rest now and then, since others change networks too.
+ */
+const AFTER = { look: 10_000, run: 20_000, fault: 60_000, well: 3_600_000 } as const
+
+/** True where the paths of a cluster are to be probed now. Not during a run: that opens and closes ports. */
+export const isCheckDue = ({ world, now }: Pick<Context, 'world' | 'now'>, { name }: ClusterRow): boolean => {
+  const endedAt = world.runs.get(name)?.endedAt ?? null
+  if (endedAt === null || now() - endedAt < AFTER.run) return false
+  const last = world.networkChecks.get(name)
+  if (last === undefined || last.at < endedAt) return true
+  return now() - last.at >= (last.findings.some(({ level }) => level !== 'note') ? AFTER.fault : AFTER.well)
+}
+
+const checkDue = async (context: Context, signal: AbortSignal): Promise<void> => {
+  const { clusters, networkChecks } = context.world
+  for (const name of networkChecks.keys()) if (!clusters.has(name)) networkChecks.delete(name)
+  for (const cluster of clusters.values())
+    if (!signal.aborted && isCheckDue(context, cluster)) await checkNetwork(context, cluster)
+}
+
+/** Has one cluster after the other probe its paths when that is due; returns how to stop. */
+export const keepNetworkChecked = (context: Context): (() => void) => {
+  const stop = new AbortController()
+  let under: Promise<void> | null = null
+  const timer = setInterval(() => {
+    under ??= checkDue(context, stop.signal)
+      .catch((error: unknown) =>
+        context.log.error({ error }, "a network can't be checked; Drover tries again"),
+      )
+      .finally(() => (under = null))
+  }, AFTER.look)
+  timer.unref()
+  return () => {
+    clearInterval(timer)
+    stop.abort()
+  }
+}

@@ -1,0 +1,14 @@
+import type { Finding } from '@drover/protocol'
+import type { ClusterRow } from '../store/clusters.ts'
+import type { World } from '../world/world.ts'
+
+/** What the last check of the network found wrong, as warnings: none of it keeps Drover from going on. */
+export const findBlockedPaths = (
+  { networkChecks }: World,
+  { name, createdAt }: ClusterRow,
+): readonly Finding[] => {
+  const { at = 0, findings = [] } = networkChecks.get(name) ?? {}
+  return at < createdAt
+    ? []
+    : findings.filter(({ level }) => level !== 'note').map((found) => ({ ...found, level: 'asks' }))
+}

@@ -1,0 +1,87 @@
+import * as z from 'zod'
+import { HostIdSchema } from '../ids.ts'
+
+/** So many other hosts one host probes at most, and so many ports of each. */
+export const PATH_LIMITS = { peers: 100, ports: 8 } as const
+
+const address = () => z.union([z.ipv4(), z.ipv6()])
+const id = () => z.string().min(1).max(64)
+const port = () => ({ proto: z.enum(['tcp', 'udp']), port: z.int().min(1).max(65_535) })
+const ports = () => z.array(z.strictObject(port())).max(PATH_LIMITS.ports)
+const mtu = () => z.int().min(0).max(65_536)
+const echo = () => z.strictObject({ ip: address(), port: port().port })
+
+/** Answer probes that carry this key, on these ports where k3s has never run, and in the pod network. */
+export const ListenSchema = z.lazy(() =>
+  z.strictObject({
+    id: id(),
+    key: z.uuid(),
+    ip: address(),
+    ports: ports(),
+    pods: z.union([z.cidrv4(), z.cidrv6()]),
+    forMs: z.int().min(0).max(60_000).describe('0: tell what answers now, then stop'),
+  }),
+)
+
+/** What answers on a host. */
+export const ListeningSchema = z.lazy(() =>
+  z.strictObject({
+    re: id(),
+    ports: ports().describe('of those asked for: the responder has them, or another program accepts there'),
+    hasTunnel: z.boolean().describe("flannel's own interface is there"),
+    overlay: echo().nullable().describe('the responder in the pod network; null: no address there'),
+    pod: address().nullable().describe('a pod that runs on the host'),
+  }),
+)
+
+/** Probe the paths from this address of yours to these hosts. */
+export const ProbePathsSchema = z.lazy(() =>
+  z.strictObject({
+    id: id(),
+    key: z.uuid(),
+    from: address(),
+    fromOverlay: address().nullable(),
+    withinMs: z.int().min(0).max(60_000).describe('no other path is begun after so long'),
+    to: z
+      .array(
+        z.strictObject({
+          host: HostIdSchema,
+          ip: address(),
+          ports: ports(),
+          overlay: echo().nullable(),
+          pod: address().nullable(),
+        }),
+      )
+      .max(PATH_LIMITS.peers),
+  }),
+)
+
+const flow = () =>
+  z.strictObject({
+    sent: z.int().min(0),
+    lost: z.int().min(0),
+    mtu: mtu().describe('of the interface that it left by'),
+    pathMtu: mtu().describe('the largest packet that got through in one piece; 0: none did'),
+  })
+
+/** What was found on each path. */
+export const PathsProbedSchema = z.lazy(() =>
+  z.strictObject({
+    re: id(),
+    paths: z
+      .array(
+        z.strictObject({
+          host: HostIdSchema,
+          ports: z
+            .array(z.enum(['open', 'refused', 'timeout', 'unreachable']))
+            .max(PATH_LIMITS.ports)
+            .describe('in the order in which they were asked for'),
+          rttUs: z.int().min(0).nullable(),
+          underlay: flow().nullable().describe('datagrams between the node addresses'),
+          overlay: flow().nullable().describe('datagrams in the pod network'),
+          pod: z.boolean().nullable().describe('whether the largest of those reached the pod'),
+        }),
+      )
+      .max(PATH_LIMITS.peers),
+  }),
+)

@@ -1,0 +1,49 @@
+import * as z from 'zod'
+import { ClusterNameSchema, TimeSchema } from '../ids.ts'
+import { FindingSchema } from './forecast.ts'
+
+const FlowSchema = z.strictObject({
+  sent: z.int(),
+  lost: z.int(),
+  mtu: z.int().describe('of the interface that the datagrams left by'),
+  pathMtu: z.int().describe('the largest packet that got through in one piece; 0: none did'),
+})
+
+const PathSchema = z.strictObject({
+  from: z.string(),
+  to: z.string(),
+  ports: z.array(
+    z.strictObject({
+      proto: z.enum(['tcp', 'udp']),
+      port: z.int(),
+      for: z.string(),
+      state: z
+        .enum(['open', 'reached', 'closed', 'silent'])
+        .describe(
+          'reached: the host answered, and nothing listens there; closed: something rejects it; silent: something drops it',
+        ),
+    }),
+  ),
+  rttUs: z.int().nullable().describe('the shortest round trip in microseconds'),
+  underlay: FlowSchema.nullable().describe(
+    "between the node addresses; null once k3s has the overlay's port",
+  ),
+  overlay: FlowSchema.nullable().describe('through the pod network; null until k3s runs on both'),
+  pod: z.boolean().nullable().describe('whether a full-size packet reached a pod there; null: it has none'),
+})
+
+/** What the hosts of a cluster found when they probed each other. */
+export const NetworkCheckSchema = z
+  .strictObject({
+    cluster: ClusterNameSchema,
+    at: TimeSchema,
+    hosts: z.array(z.string()).describe('those that took part, servers first'),
+    sampled: z.boolean().describe('there are too many for each to probe all others'),
+    paths: z.array(PathSchema),
+    findings: z.array(FindingSchema),
+  })
+  .meta({ id: 'NetworkCheck' })
+/** See {@link NetworkCheckSchema}. */
+export type NetworkCheck = z.infer<typeof NetworkCheckSchema>
+/** The way from one host to another, as it was measured. */
+export type NetworkPath = NetworkCheck['paths'][number]

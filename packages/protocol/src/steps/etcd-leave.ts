@@ -1,0 +1,36 @@
+import * as z from 'zod'
+import { ClusterNameSchema } from '../ids.ts'
+import { DROVER, K3S } from '../k3s/paths.ts'
+import { say } from '../said.ts'
+import { defineStep } from '../step.ts'
+import { asNewcomer } from './k3s-set-aside.ts'
+
+/** Has a server whose address has changed give up its etcd member, so that it can join with the new one. */
+export const etcdLeave = defineStep({
+  kind: 'etcd.leave',
+  summary:
+    "Stops k3s on a server that no longer has the address of its etcd member, and sets that member's data aside; pods and volumes stay. Refuses while the host has that address.",
+  params: () =>
+    z.strictObject({
+      cluster: ClusterNameSchema,
+      incarnation: z.int().min(1),
+      ip: z.union([z.ipv4(), z.ipv6()]).describe('the address that it had'),
+    }),
+  result: () => z.strictObject({}),
+  class: () => 'membership',
+  consent: 'allow',
+  describe: ({ ip }) => say('step.etcd.leave', { ip }),
+  touches: () => [
+    { what: 'unit', name: 'k3s.service', how: 'changed' },
+    { what: 'file', name: K3S.movedData, how: 'made' },
+    { what: 'file', name: `${K3S.data}/server/db`, how: 'removed' },
+    { what: 'file', name: DROVER.wasActive, how: 'removed' },
+  ],
+  effect: (view, host, { incarnation }) => ({
+    hosts: { [host]: { etcd: 'none', ...asNewcomer(view.hosts[host]?.own.k3s, incarnation) } },
+  }),
+  secrets: () => [],
+  timeout: 600_000,
+  undo: 'undoes',
+  example: { cluster: ClusterNameSchema.parse('home'), incarnation: 1, ip: '10.0.0.12' },
+})

@@ -1,0 +1,34 @@
+import * as z from 'zod'
+import { NO_FIREWALL } from '../facts/firewall.ts'
+import { FRONT_END_NAMES } from '../firewall/front-ends.ts'
+import { FIREWALL } from '../firewall/paths.ts'
+import { say } from '../said.ts'
+import { defineStep } from '../step.ts'
+
+/** Turns ufw or firewalld off where Drover's rules are kept, or on again. */
+export const firewallReplace = defineStep({
+  kind: 'firewall.replace',
+  summary:
+    "Turns ufw or firewalld off, also for the next boot, on a host that keeps Drover's rules; or turns on again what Drover has turned off. Its own rules stay as they are.",
+  params: () => z.strictObject({ frontEnd: z.enum(FRONT_END_NAMES), turn: z.enum(['off', 'on']) }),
+  result: () => z.strictObject({}),
+  class: () => 'prepare',
+  consent: 'allow',
+  describe: ({ frontEnd, turn }) =>
+    say(turn === 'on' ? 'step.firewall.replace.on' : 'step.firewall.replace.off', { frontEnd }),
+  touches: ({ frontEnd, turn }) => [
+    frontEnd === 'ufw'
+      ? { what: 'file', name: '/etc/ufw/ufw.conf', how: 'changed' }
+      : { what: 'unit', name: 'firewalld.service', how: 'changed' },
+    { what: 'file', name: FIREWALL.replaced, how: turn === 'off' ? 'made' : 'removed' },
+  ],
+  effect: (view, host, { frontEnd, turn }) => {
+    const { frontEnd: _on, replaced: _off, ...before } = view.hosts[host]?.own.firewall ?? NO_FIREWALL
+    const now = turn === 'off' ? { inCharge: null, replaced: frontEnd } : { inCharge: frontEnd, frontEnd }
+    return { hosts: { [host]: { firewall: { ...before, ...now } } } }
+  },
+  secrets: () => [],
+  timeout: 180_000,
+  undo: 'undoes',
+  example: { frontEnd: 'ufw', turn: 'off' },
+})

@@ -1,0 +1,32 @@
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+
+const [SETTINGS, RULES] = ['/etc/ufw/ufw.conf', '/etc/ufw/user.rules']
+
+/** Installs a ufw that is on, with one rule of its admin's, and without IPv6. */
+export const putUfw = (root: string): void => {
+  mkdirSync(`${root}/etc/ufw`, { recursive: true })
+  writeFileSync(`${root}/usr/sbin/ufw`, '')
+  writeFileSync(`${root}${SETTINGS}`, 'ENABLED=yes\n')
+  writeFileSync(`${root}${RULES}`, '### tuple ### allow tcp 22 0.0.0.0/0 any 0.0.0.0/0 in\n')
+}
+
+const tupleOf = (words: readonly string[]): string => {
+  const after = (word: string): string =>
+    words.includes(word) ? (words[words.indexOf(word) + 1] ?? '') : 'any'
+  const action = words[0] === 'route' ? 'route:allow' : 'allow'
+  return `### tuple ### ${action} ${after('proto')} ${after('port')} ${after('to')} any ${after('from')} in`
+}
+
+/** Does to its files what the words after `ufw` say. */
+export const runUfw = (root: string, words: readonly string[]): void => {
+  if (words[0] === '--force')
+    return writeFileSync(`${root}${SETTINGS}`, `ENABLED=${words[1] === 'enable' ? 'yes' : 'no'}\n`)
+  const tuple = tupleOf(words)
+  const others = readFileSync(`${root}${RULES}`, 'utf8')
+    .split(/(?<=\n)/)
+    .filter((line) => !line.startsWith(tuple))
+  const own = words.includes('delete')
+    ? []
+    : [`${tuple} comment=${Buffer.from(words.at(-1) ?? '').toString('hex')}\n`]
+  return writeFileSync(`${root}${RULES}`, [...others, ...own].join(''))
+}

@@ -1,0 +1,12 @@
+import type { ProbedHost } from '../../../packages/agent/src/resident/paths/path-prober.ts'
+
+/** A bare host, as probing sees it, with one address of the loopback network. */
+export const loopbackHost = (ip = '127.0.0.1', change: Partial<ProbedHost> = {}): ProbedHost => ({
+  addresses: async () => [{ iface: 'eth0', ip, mtu: 1_500 }],
+  hasTunnel: async () => false,
+  hasK3s: async () => false,
+  openTcpPorts: async () => new Set(),
+  podAddresses: async () => [],
+  learnedMtus: async () => new Map(),
+  ...change,
+})

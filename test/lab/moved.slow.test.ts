@@ -1,0 +1,88 @@
+import { afterAll, describe, expect, test } from 'vitest'
+import { applySpec } from './drover/example.ts'
+import { openSite, type Site } from './drover/site.ts'
+import type { Host } from './host.ts'
+import { skipOrFail } from './skip-or-fail.ts'
+import { until } from './until.ts'
+
+const specOf = ({ k3s }: Site, servers: readonly string[]) => ({
+  cluster: 'moving',
+  k3s: { version: k3s.version, origin: 'cache' },
+  servers: { names: servers },
+  agents: { names: ['worker'] },
+  firewall: { admins: ['10.0.0.2/32'] },
+  options: { disable: ['coredns', 'local-storage', 'metrics-server', 'servicelb', 'traefik'] },
+})
+
+/** As a new lease of DHCP does, or an admin; resolves when Drover says so. */
+const move = async (
+  site: Site,
+  host: Host,
+  { to, boots }: { readonly to: string; readonly boots: boolean },
+): Promise<void> => {
+  await host.must(`sed -i 's|^Address=.*|Address=${to}/24|' /etc/systemd/network/10-eth0.network`)
+  if (boots) {
+    await host.powerCut()
+    await host.boot()
+  } else await host.must('networkctl reload')
+  const words = new RegExp(`${host.name} no longer has .* it has ${to} on eth0`)
+  const status = async (): Promise<string> =>
+    (await site.drover(['status', 'moving'])).stdout.replaceAll(/\s+/g, ' ')
+  await until('the status to name the address', async () => words.test(await status()) || null, {
+    limitMs: 180_000,
+    everyMs: 2_000,
+  })
+}
+
+const allIsWell = async (site: Site, server: Host, addresses: readonly string[]): Promise<void> => {
+  const path = '{.items[*].status.addresses[?(@.type=="InternalIP")].address}'
+  if (site.k3s.isReal)
+    await until('the Nodes to have their addresses', async () => {
+      const { stdout } = await server.exec([
+        '/usr/local/bin/k3s',
+        'kubectl',
+        'get',
+        'nodes',
+        '-o',
+        `jsonpath=${path}`,
+      ])
+      return stdout.split(' ').toSorted().join() === addresses.join() || null
+    })
+  await until(
+    'all paths to be fine',
+    async () => (await site.drover(['check', 'network', 'moving'])).code === 0 || null,
+  )
+  expect(await site.must(['status', 'moving'])).not.toContain('no longer has')
+}
+
+describe.skipIf(skipOrFail())('hosts that get other addresses', () => {
+  let site: Site
+  afterAll(() => site.close())
+
+  test('the only server, at a boot, and its agent, while it runs', async () => {
+    site = await openSite({
+      name: 'moved',
+      hosts: { one: 'server', two: 'server', three: 'server', worker: 'worker' },
+    })
+    const one = site.lab.host('one')
+    await applySpec(site, specOf(site, ['one']))
+    await Promise.all([
+      move(site, one, { to: '10.0.0.51', boots: true }),
+      move(site, site.lab.host('worker'), { to: '10.0.0.54', boots: false }),
+    ])
+    expect(await applySpec(site, specOf(site, ['one']))).toContain('the API is at 10.0.0.51 from now on')
+    await allIsWell(site, one, ['10.0.0.51', '10.0.0.54'])
+  })
+
+  test.each([
+    ['one', { to: '10.0.0.61', boots: false }, ['10.0.0.12', '10.0.0.13', '10.0.0.54', '10.0.0.61']],
+    ['three', { to: '10.0.0.63', boots: true }, ['10.0.0.12', '10.0.0.54', '10.0.0.61', '10.0.0.63']],
+  ])('%s of three servers leaves etcd and joins again: %j', async (name, how, addresses) => {
+    const spec = specOf(site, ['one', 'two', 'three'])
+    await applySpec(site, spec)
+    await move(site, site.lab.host(name), how)
+    await applySpec(site, spec)
+    expect(await site.must(['get', 'members', 'moving'])).toMatch(/(?:voter[^]*){3}/)
+    await allIsWell(site, site.lab.host('two'), addresses)
+  })
+})

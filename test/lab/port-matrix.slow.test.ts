@@ -1,0 +1,126 @@
+import { readFileSync } from 'node:fs'
+import { fileURLToPath } from 'node:url'
+import { PortsShownSchema, TopologySchema } from '@drover/protocol'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { heardBy, type Place, reached } from './drover/reach.ts'
+import { openSite, type Site } from './drover/site.ts'
+import type { Host } from './host.ts'
+import { skipOrFail } from './skip-or-fail.ts'
+
+/** An example with one server, in the networks of the lab. */
+const exampleOf = (name: string, changes: Readonly<Record<string, string>>): string =>
+  Object.entries({
+    'v1.36.2+k3s1': 'VERSION',
+    'count: 3': 'count: 1',
+    '203.0.113.0/24': '10.0.0.2/32',
+    ...changes,
+  }).reduce(
+    (text, [from, to]) => text.replace(from, to),
+    readFileSync(fileURLToPath(new URL(`../../deploy/examples/${name}.yaml`, import.meta.url)), 'utf8'),
+  )
+
+const PORTS = [22, 80, 443, 2379, 5001, 6379, 6443, 8086, 8125, 9093, 9095, 9100, 10_250, 30_080]
+const FOR_ANYONE = [80, 443, 6379, 8125, 9095]
+const FOR_NODES = [80, 443, 5001, 6379, 6443, 8086, 8125, 9093, 9095, 10_250]
+const FOR_ADMINS = [22, 80, 443, 6379, 6443, 8125, 9095]
+
+const from = (place: Place, address: string): Promise<readonly number[]> => reached(place, address, PORTS)
+
+describe.skipIf(skipOrFail())('hosts with an inside and an outside network', () => {
+  let site: Site
+  let [server, worker] = [] as unknown as [Host, Host]
+  const inside = (host: Host): string => host.address.replace('10.0.0.', '10.10.0.')
+
+  beforeAll(async () => {
+    site = await openSite({
+      name: 'segregated',
+      hosts: { server: 'server', worker: 'worker' },
+      hasInside: true,
+    })
+    ;[server, worker] = [site.lab.host('server'), site.lab.host('worker')]
+    const spec = exampleOf('segregated', { '198.51.100.0/24': '10.0.0.0/24' })
+    await site.must(['apply', '-f', site.spec('segregated', spec), '--yes', '--wait'], { timeoutMs: 280_000 })
+  })
+  afterAll(() => site.close())
+
+  test('nodes reach each other inside', async () => {
+    expect(await from(worker, inside(server))).toEqual(FOR_NODES)
+    expect(await from(server, inside(worker))).toEqual(FOR_NODES)
+  })
+
+  test('outside, what nodes may use is closed, to a node and to whoever takes the address of one', async () => {
+    expect(await from(site.lab.stranger, server.address)).toEqual(FOR_ANYONE)
+    expect(await from(site.lab.admin, server.address)).toEqual(FOR_ADMINS)
+    expect(await from(worker, server.address)).toEqual(FOR_ANYONE)
+    await worker.must(`ip route add ${server.address}/32 dev eth0 src ${inside(worker)}`)
+    expect(await from(worker, server.address)).toEqual(FOR_ANYONE)
+    await worker.must(`ip route del ${server.address}/32`)
+  })
+
+  test('datagrams of the pod network come through inside alone, those of Telegraf outside too', async () => {
+    const places = [worker, site.lab.admin, site.lab.stranger]
+    const within = { ...server, address: inside(server) }
+    expect(await heardBy(within, 8472, [worker])).toEqual([inside(worker)])
+    expect((await heardBy(server, 8472, places)).filter((ip) => ip !== inside(worker))).toEqual([])
+    expect(await heardBy(server, 8125, places)).toEqual(places.map(({ address }) => address).toSorted())
+    expect(await site.must(['check', 'network', 'segregated'])).toContain('2 of 2 paths')
+  })
+
+  test('its topology has each host in both networks', async () => {
+    const { hosts } = TopologySchema.parse(
+      JSON.parse(await site.must(['get', 'topology', 'segregated', '-o', 'json'])),
+    )
+    expect(hosts.map(({ links }) => links)).toMatchObject(
+      [server, worker].map((host) => [
+        { use: 'node', iface: 'eth1', ip: inside(host), network: '10.10.0.0/24', mtu: 1500, gateway: null },
+        {
+          use: 'external',
+          iface: 'eth0',
+          ip: host.address,
+          network: '10.0.0.0/24',
+          mtu: 1500,
+          gateway: '10.0.0.1',
+        },
+      ]),
+    )
+  })
+
+  test('what is listed is what packets find', async () => {
+    const listed = async (address: string): Promise<readonly number[]> => {
+      const shown = await site.must(['get', 'ports', 'segregated', '--from', address, '-o', 'json'])
+      const { openings } = PortsShownSchema.parse(JSON.parse(shown))
+      const open = openings.filter(({ proto, on }) => proto === 'tcp' && on !== 'agents')
+      const numbers = new Set(open.flatMap(({ ports }) => ports.map(Number)))
+      return PORTS.filter((port) => numbers.has(port))
+    }
+    expect(await listed(site.lab.stranger.address)).toEqual(FOR_ANYONE)
+    expect(await listed(site.lab.admin.address)).toEqual(await from(site.lab.admin, server.address))
+    expect(await listed(inside(worker))).toEqual(await from(worker, inside(server)))
+    expect(await site.must(['get', 'ports', 'segregated'])).toContain('All other ports are closed.')
+  })
+})
+
+describe.skipIf(skipOrFail())('hosts with one NIC', () => {
+  let site: Site
+
+  beforeAll(async () => {
+    site = await openSite({ name: 'single-nic', hosts: { server: 'server', worker: 'worker' } })
+    const spec = exampleOf('single-nic', { '10.10.0.0/24': '10.0.0.0/24' })
+    await site.must(['apply', '-f', site.spec('single-nic', spec), '--yes', '--wait'], { timeoutMs: 280_000 })
+  })
+  afterAll(() => site.close())
+
+  test.each([
+    ['server', 'worker', FOR_ADMINS],
+    ['worker', 'server', FOR_ADMINS.filter((port) => port !== 6443)],
+  ])('nodes, admins and strangers each reach their ports of the %s', async (name, other, forAdmins) => {
+    const [host, node, { admin, stranger }] = [site.lab.host(name), site.lab.host(other), site.lab]
+    expect(await from(node, host.address)).toEqual(FOR_NODES)
+    expect(await from(admin, host.address)).toEqual(forAdmins)
+    expect(await from(stranger, host.address)).toEqual(FOR_ANYONE)
+    const places = [node, admin, stranger]
+    expect(await heardBy(host, 8472, places)).toEqual([node.address])
+    expect(await heardBy(host, 8125, places)).toEqual(places.map(({ address }) => address).toSorted())
+    expect(await heardBy(host, 8126, places)).toEqual([])
+  })
+})
