@@ -3,18 +3,22 @@ import { fileURLToPath } from 'node:url'
 import { median, type Row } from './row.ts'
 
 type Cost = 'boot' | 'apply' | 'commit' | 'member' | 'read' | 'digest'
-type Path = { readonly table: boolean; readonly connectUs: number; readonly roundTripUs: number }
+type Path = { readonly table: boolean } & Readonly<Record<'connectUs' | 'roundTripUs' | 'packetUs', number>>
 type Measured = { readonly costs: Readonly<Record<Cost, number>>; readonly paths: readonly Path[] }
 
 const ms = (value: number): string => `${value.toFixed(1)} ms`
 
-const pathRow = (name: string, paths: readonly Path[], of: (path: Path) => number): Row => {
+const pathRow = (
+  name: string,
+  paths: readonly Path[],
+  [unit, of]: readonly [string, (path: Path) => number],
+): Row => {
   const [without, withTable] = [false, true].map((table) =>
     median(paths.filter((path) => path.table === table).map(of)),
   )
   return {
     name,
-    value: `${(withTable ?? 0).toFixed(1)} us, ${(without ?? 0).toFixed(1)} us without the table`,
+    value: `${(withTable ?? 0).toFixed(1)} ${unit}, ${(without ?? 0).toFixed(1)} without the table`,
     ratio: `${((withTable ?? 0) / (without ?? Number.NaN)).toFixed(2)} x without`,
   }
 }
@@ -35,7 +39,8 @@ export const measureFirewall = async (): Promise<readonly Row[]> => {
     { name: 'firewall: one member of 1,000 leaves', value: ms(costs.member) },
     { name: 'firewall: read back and judge, 1,000 members', value: ms(costs.read) },
     { name: 'firewall: digest of 1,000 members', value: ms(costs.digest) },
-    pathRow('firewall: a new TCP connection', paths, ({ connectUs }) => connectUs),
-    pathRow('firewall: a UDP round trip', paths, ({ roundTripUs }) => roundTripUs),
+    pathRow('firewall: a new TCP connection', paths, ['us', ({ connectUs }) => connectUs]),
+    pathRow('firewall: a UDP round trip', paths, ['us', ({ roundTripUs }) => roundTripUs]),
+    pathRow('firewall: packets a second', paths, ['thousand', ({ packetUs }) => 1000 / packetUs]),
   ]
 }

@@ -6,8 +6,10 @@ import { measureAgentGuarded } from './agent-guarded.ts'
 import { measureCopy } from './copy.ts'
 import { measureDownload } from './download.ts'
 import { measureFirewall } from './firewall.ts'
+import { measureFlushed } from './flushed.ts'
 import { measureGrown } from './grown.ts'
 import { measureHistory } from './history.ts'
+import { measurePaths } from './paths.ts'
 import { measurePlanner } from './planner.ts'
 import { measureReplaced } from './replaced.ts'
 import type { Row } from './row.ts'
@@ -25,8 +27,10 @@ const BENCHES = [
   { name: 'copy', takes: '1 min', measure: measureCopy },
   { name: 'download', takes: 'seconds', measure: measureDownload },
   { name: 'firewall', takes: 'seconds', measure: measureFirewall },
+  { name: 'flushed', takes: '2 min', measure: measureFlushed },
   { name: 'grown', takes: '4 min', measure: measureGrown },
   { name: 'history', takes: '5 min', measure: measureHistory },
+  { name: 'paths', takes: '1 min', measure: measurePaths },
   { name: 'planner', takes: 'seconds', measure: measurePlanner },
   { name: 'replaced', takes: '9 min', measure: measureReplaced },
   { name: 'sessions', takes: '4 min', measure: measureSessions },

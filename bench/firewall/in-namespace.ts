@@ -29,7 +29,7 @@ const RULES: Ruleset = {
     { from: 'anyone', proto: 'tcp', ports: [80, 443] },
     { from: 'admins', proto: 'tcp', ports: [22, 6443] },
     { from: 'nodes', proto: 'tcp', ports: [6443, 10_250, 5001] },
-    { from: 'nodes', proto: 'udp', ports: [8472] },
+    { from: 'nodes', proto: 'udp', ports: [8472, 8473] },
   ],
   overlay: ['10.42.0.0/15'],
 }
@@ -75,7 +75,7 @@ const peer = spawn(
   { stdio: ['pipe', 'pipe', 'inherit'] },
 )
 const answers = createInterface({ input: peer.stdout })[Symbol.asyncIterator]()
-const ask = async (kind: 'connect' | 'round-trip', port: number, times: number): Promise<number> => {
+const ask = async (kind: string, port: number, times: number): Promise<number> => {
   peer.stdin.write(`${JSON.stringify({ kind, ip: '10.0.0.1', port, times })}\n`)
   return Number((await answers.next()).value)
 }
@@ -96,8 +96,9 @@ execFileSync('nsenter', [
 const server = createServer((socket) => socket.on('error', () => undefined).resume()).listen(6443, '10.0.0.1')
 const echo = createSocket('udp4').on('message', (text, { port, address: to }) => echo.send(text, port, to))
 echo.bind(8472, '10.0.0.1')
+const sink = createSocket('udp4').bind(8473, '10.0.0.1')
 
-const paths: { table: boolean; connectUs: number; roundTripUs: number }[] = []
+const paths: { table: boolean; connectUs: number; roundTripUs: number; packetUs: number }[] = []
 for (const table of [false, true, false, true, false, true]) {
   execFileSync('nft', ['flush', 'ruleset'])
   if (table) reset()
@@ -105,11 +106,13 @@ for (const table of [false, true, false, true, false, true]) {
     table,
     connectUs: await ask('connect', 6443, 2_000),
     roundTripUs: await ask('round-trip', 8472, 10_000),
+    packetUs: await ask('flood', 8473, 100_000),
   })
 }
 process.stdout.write(JSON.stringify({ costs, paths }))
 peer.kill('SIGKILL')
 server.close()
 echo.close()
+sink.close()
 rmSync(folder, { recursive: true })
 process.exit(0)

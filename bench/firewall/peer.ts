@@ -5,7 +5,7 @@ import { connect } from 'node:net'
 import { createInterface } from 'node:readline'
 
 type Task = {
-  readonly kind: 'connect' | 'round-trip'
+  readonly kind: 'connect' | 'round-trip' | 'flood'
   readonly ip: string
   readonly port: number
   readonly times: number
@@ -45,6 +45,25 @@ const roundTrips = async ({ ip, port, times }: Task): Promise<number> => {
   return median
 }
 
+/** A datagram passes the other end's rules before its call returns, so the sender's time has them in it. */
+const flood = async ({ ip, port, times }: Task): Promise<number> => {
+  const socket = createSocket('udp4')
+  await new Promise<void>((resolve) => {
+    socket.connect(port, ip, resolve)
+  })
+  const began = performance.now()
+  for (let sent = 1; sent < times; sent += 1) socket.send('x')
+  await new Promise((resolve) => socket.send('x', resolve))
+  socket.close()
+  return ((performance.now() - began) * 1000) / times
+}
+
+const MEASURE = {
+  connect: (task: Task) => medianUs(task.times, () => connectOnce(task)),
+  'round-trip': roundTrips,
+  flood,
+} as const
+
 /** A cable that was just plugged in may take a moment. */
 const untilReached = async (task: Task): Promise<void> => {
   for (let tries = 0; tries < 100; tries += 1)
@@ -60,7 +79,6 @@ const untilReached = async (task: Task): Promise<void> => {
 for await (const line of createInterface({ input: process.stdin })) {
   const task = JSON.parse(line) as Task
   if (task.kind === 'connect') await untilReached(task)
-  const us =
-    task.kind === 'connect' ? await medianUs(task.times, () => connectOnce(task)) : await roundTrips(task)
+  const us = await MEASURE[task.kind](task)
   process.stdout.write(`${JSON.stringify(us)}\n`)
 }

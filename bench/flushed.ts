@@ -1,0 +1,38 @@
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { openLab } from '../test/lab/lab.ts'
+import { missingForLab } from '../test/lab/requirements.ts'
+import { flushRules, keepRules, rulesFor } from '../test/lab/steps/firewall-site.ts'
+import { bundleAgent, newSite, prepareHost } from '../test/lab/steps/order-site.ts'
+import { startAgent } from '../test/lab/steps/resident-agent.ts'
+import { until } from '../test/lab/until.ts'
+import { median, type Row } from './row.ts'
+
+const NAME = 'firewall: back after somebody flushes all rules'
+const [FLUSHES, EVERY_MS] = [11, 5_000]
+
+/** How long a lab host is without its rules. */
+export const measureFlushed = async (): Promise<readonly Row[]> => {
+  const missing = missingForLab().map(({ how }) => how)
+  if (missing.length > 0) return [{ name: NAME, value: `no lab here: ${missing.join('; ')}` }]
+  const folder = mkdtempSync(join(tmpdir(), 'drover-bench-'))
+  const hosts = ['one', 'two'].map((name) => ({ name, node: true }))
+  const lab = await openLab({ name: `flushed-${String(process.pid)}`, hosts })
+  try {
+    const on = await prepareHost(lab.host('one'), newSite(), await bundleAgent())
+    await keepRules(on, rulesFor(lab))
+    await startAgent(on, folder)
+    await until('the watch', async () => (await on.host.sh('pgrep -x nft')).code === 0 || null)
+    const open: number[] = []
+    while (open.length < FLUSHES) {
+      await new Promise((resolve) => setTimeout(resolve, EVERY_MS))
+      open.push(await flushRules(on))
+    }
+    const value = `${String(median(open))} ms, at most ${String(Math.max(...open))} ms`
+    return [{ name: NAME, value, limit: '<= 1 s' }]
+  } finally {
+    await lab.close()
+    rmSync(folder, { recursive: true })
+  }
+}

@@ -1,0 +1,44 @@
+import type { End } from '../packages/coordinator/src/core/paths/choose-paths.ts'
+import { judgePaths } from '../packages/coordinator/src/core/paths/judge-paths.ts'
+import { probePaths } from '../packages/coordinator/src/intake/probe-paths.ts'
+import { buildSpec } from '../test/kit/builders/spec.ts'
+import { startTestCoordinator } from '../test/kit/coordinator/coordinator.ts'
+import { letProbe } from '../test/kit/coordinator/probing-host.ts'
+import { enrolHost, makeScriptedHost } from '../test/kit/coordinator/scripted-host.ts'
+import type { Row } from './row.ts'
+
+const SERVERS = 3
+
+const matrixOf = async (count: number, limitS: number): Promise<Row> => {
+  const [coordinator, spec] = [await startTestCoordinator(), buildSpec()]
+  const ends: End[] = []
+  for (let at = 0; at < count; at += 1) {
+    const [name, ip] = [`node-${String(at + 1)}`, `127.0.73.${String(at + 1)}`]
+    const host = makeScriptedHost({ name, ip, labels: {} })
+    await enrolHost(coordinator, host)
+    ends.push({ id: host.id, name, ip, iface: 'eth0', role: at < SERVERS ? 'server' : 'agent' })
+  }
+  const probers = ends.map((end) => letProbe(coordinator, end))
+  const began = performance.now()
+  const { probed } = await probePaths(coordinator.context, {
+    spec,
+    ends,
+    isWanted: () => true,
+    withinMs: limitS * 1000,
+  })
+  const seconds = (performance.now() - began) / 1000
+  for (const prober of probers) prober.close()
+  await coordinator.remove()
+  const found = `${String(probed.length)} of ${String(count * (count - 1))} paths, ${String(judgePaths(spec, probed).length)} findings`
+  return {
+    name: `paths: the matrix of ${String(count)} hosts`,
+    value: `${seconds.toFixed(1)} s (${found})`,
+    limit: `<= ${String(limitS)} s`,
+  }
+}
+
+/** Every path between so many hosts, by the agents' own prober and real sockets on the loopback network. */
+export const measurePaths = async (): Promise<readonly Row[]> => [
+  await matrixOf(10, 5),
+  await matrixOf(100, 30),
+]
