@@ -56,6 +56,8 @@ export const stage = async (root: string, of: StepCase): Promise<void> => {
     if (end.type !== 'DONE') throw new Error(`${before} before ${of}: ${JSON.stringify(end)}`)
   }
   putOlder(root, kindOf(of))
+  // A front end that is on lets through what the kept rules let in: the agent sees to that within seconds.
+  if (of === 'firewall.replace') await hostOf(root).firewall.align()
 }
 
 /** A second host that is in every way like the first. */

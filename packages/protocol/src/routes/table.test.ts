@@ -26,6 +26,7 @@ it('has these routes, with their right, their status and their budget: old clien
       "GET /api/v1/clusters/:name/members read 200 general",
       "GET /api/v1/clusters/:name/ports read 200 general",
       "GET /api/v1/clusters/:name/topology read 200 general",
+      "POST /api/v1/clusters/:name/network-check operate 200 plan",
       "GET /api/v1/clusters/:name/logs/:component read 200 general",
       "POST /api/v1/clusters/:name/forecast operate 201 plan",
       "POST /api/v1/clusters/:name/adoption operate 200 plan",
