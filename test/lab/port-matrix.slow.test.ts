@@ -35,7 +35,7 @@ describe.skipIf(skipOrFail())('hosts with an inside and an outside network', () 
     site = await openSite({
       name: 'segregated',
       hosts: { server: 'server', worker: 'worker' },
-      hasInside: true,
+      nics: 2,
     })
     ;[server, worker] = [site.lab.host('server'), site.lab.host('worker')]
     const spec = exampleOf('segregated', { '198.51.100.0/24': '10.0.0.0/24' })

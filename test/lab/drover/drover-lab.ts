@@ -41,27 +41,29 @@ export type DroverLabSpec = {
   readonly kind?: HostKindName
   /** Packages that somebody has installed on all hosts. */
   readonly installed?: readonly string[]
-  /** Each host has a second NIC in a network of the hosts alone. */
-  readonly hasInside?: true
+  /** Each host has so many NICs; the second and the third are in networks of the hosts alone. */
+  readonly nics?: 2 | 3
   readonly say?: (line: string) => void
 }
 
 /** Admin and stranger are at the first one. */
-const INSIDE = [
+const BRIDGES = [
   { name: 'br0', address: '10.0.0.1/24' },
   { name: 'br1', address: '10.10.0.1/24' },
+  { name: 'br2', address: '10.20.0.1/24' },
 ] as const
 
 const labOf = (spec: DroverLabSpec): LabSpec => {
   const kind: HostKind = HOST_KINDS[spec.kind ?? 'debian-12']
+  const bridges = spec.nics === undefined ? null : BRIDGES.slice(0, spec.nics)
   return {
     ...kind.lab,
-    ...(spec.hasInside === true ? { bridges: INSIDE } : {}),
+    ...(bridges === null ? {} : { bridges }),
     name: spec.name,
     hosts: spec.hosts.map((name) => ({
       ...kind.host,
       name,
-      ...(spec.hasInside === true ? { nics: INSIDE.map(({ name: bridge }) => ({ bridge })) } : {}),
+      ...(bridges === null ? {} : { nics: bridges.map(({ name: bridge }) => ({ bridge })) }),
       node: !spec.isReal,
       k3sReal: spec.isReal,
       ...(spec.defaultRoute === false ? { defaultRoute: false } : {}),

@@ -33,8 +33,8 @@ export type SiteSpec = {
   readonly kind?: HostKindName
   /** Packages that somebody has installed on all hosts. */
   readonly installed?: readonly string[]
-  /** Each host has a second NIC in a network of the hosts alone. */
-  readonly hasInside?: true
+  /** Each host has so many NICs; the second and the third are in networks of the hosts alone. */
+  readonly nics?: 2 | 3
 }
 
 /** Opens a lab, fills the coordinator's cache and enrols the hosts by the printed line. */

@@ -1,0 +1,42 @@
+import { NetworkCheckSchema } from '@drover/protocol'
+import { describe, expect, onTestFinished, test } from 'vitest'
+import { applySpec } from './drover/example.ts'
+import { openPod, POD_PORT } from './drover/pods.ts'
+import { dialTcp, heardBy } from './drover/reach.ts'
+import { openSite } from './drover/site.ts'
+import { skipOrFail } from './skip-or-fail.ts'
+import { until } from './until.ts'
+
+const HAS_WIREGUARD = 'ip link add trial type wireguard && ip link del trial'
+
+describe.skipIf(skipOrFail() || process.env['K3S_BIN'] === undefined)(
+  'network.flannel: wireguard-native',
+  () => {
+    test('carries pods through the firewall, with its own port and MTU', async ({ skip }) => {
+      const site = await openSite({ name: 'native', hosts: { server: 'server', worker: 'worker' } })
+      onTestFinished(async () => void (await site.close()))
+      const [server, worker] = [site.lab.host('server'), site.lab.host('worker')]
+      skip((await server.sh(HAS_WIREGUARD)).code !== 0, 'this kernel has no WireGuard')
+      await applySpec(site, {
+        cluster: 'native',
+        k3s: { version: site.k3s.version, origin: 'cache' },
+        servers: { names: ['server'] },
+        agents: { names: ['worker'] },
+        network: { flannel: 'wireguard-native' },
+        firewall: { admins: [`${site.lab.admin.address}/32`] },
+        options: { disable: ['coredns', 'local-storage', 'metrics-server', 'servicelb', 'traefik'] },
+      })
+      const pod = await openPod({ on: worker, server, isReal: true, index: 1, hostPorts: [] })
+      await until(
+        'the pod to answer',
+        async () => (await dialTcp(server, pod.ip, POD_PORT)) === 'open' || null,
+      )
+      const { paths, findings } = NetworkCheckSchema.parse(
+        JSON.parse(await site.must(['check', 'network', 'native', '-o', 'json'])),
+      )
+      expect([findings, paths.map(({ overlay }) => overlay?.pathMtu)]).toEqual([[], [1_420, 1_420]])
+      expect(await heardBy(server, 51_820, [worker, site.lab.stranger])).toEqual([worker.address])
+      expect(await heardBy(server, 8_472, [worker])).toEqual([])
+    })
+  },
+)
