@@ -24,6 +24,7 @@ catalog:
   '@types/node': 24.19.2
   '@types/ws': 8.18.2
   '@vitest/coverage-v8': 5.1.0
+  axe-core: 4.14.1
   better-sqlite3: 13.2.0
   commander: 15.1.0
   esbuild: 0.28.2
@@ -43,6 +44,9 @@ catalog:
   oxlint-plugin-eslint: 1.86.0
   oxlint-tsgolint: 7.0.2007
   pino: 10.4.0
+  preact: 11.3.0
+  prom-client: 15.1.3
+  puppeteer-core: 26.3.0
   reflect-metadata: 0.2.2
   secure-json-parse: 4.1.1
   string-width: 9.0.0

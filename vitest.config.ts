@@ -21,12 +21,14 @@ export default defineConfig({
       thresholds: { lines: 90, '**/core/**': { lines: 100 } },
     },
     projects: [
-      ...['protocol', 'agent', 'coordinator', 'cli'].map(ofPackage),
+      ...['protocol', 'agent', 'coordinator', 'cli', 'dashboard'].map(ofPackage),
       {
         extends: true,
         test: {
           name: 'kit',
-          include: ['{test/kit,test/contracts,test/scenarios,test/docs,scripts,deploy,bench}/**/*.test.ts'],
+          include: [
+            '{test/kit,test/contracts,test/scenarios,test/docs,test/page,scripts,deploy,bench}/**/*.test.ts',
+          ],
           exclude: aside,
         },
       },

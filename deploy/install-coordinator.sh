@@ -93,7 +93,7 @@ preflight() {
     exit 1
   fi
   VERSION=$(cat "$SOURCE/VERSION")
-  sum=$(cd "$SOURCE" && cat coordinator.mjs drover.cjs assets/install.sh assets/agent-bundles.json drover-coordinator.service | sha256sum | cut -c1-12)
+  sum=$(cd "$SOURCE" && cat coordinator.mjs drover.cjs assets/install.sh assets/agent-bundles.json drover-coordinator.service assets/page/* 2>/dev/null | sha256sum | cut -c1-12)
   RELEASE=$VERSION-$sum
   OLD_RELEASE='' OLD_VERSION=''
   if [ -L "$CURRENT" ]; then OLD_RELEASE=$(readlink "$CURRENT"); fi

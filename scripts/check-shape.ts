@@ -12,7 +12,7 @@ const find = (pattern: string): string[] =>
     .filter((path) => !path.endsWith('.d.ts'))
     .sort()
 
-const typescript = find('{packages,test,scripts,bench,deploy}/**/*.ts')
+const typescript = find('{packages,test,scripts,bench,deploy}/**/*.{ts,tsx}')
   .concat('vitest.config.ts')
   .map((path) => measureFile(path, text(path)))
 const tests = typescript.filter((file) => file.path.endsWith('.test.ts'))

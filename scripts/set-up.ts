@@ -8,6 +8,7 @@ const PACKAGES = {
   shellcheck: 'verify',
   'systemd-container debootstrap dbus iproute2 nftables procps': 'lab hosts',
   'openssl strace': 'tests',
+  'chromium fonts-dejavu-core': 'the web page',
   'binutils-aarch64-linux-gnu qemu-user-static libc6-arm64-cross libstdc++6-arm64-cross libgcc-s1-arm64-cross':
     'the arm64 bundle',
 } as const
@@ -18,7 +19,11 @@ const isInstalled = (name: string): boolean =>
   )
 
 const needed = process.argv.includes('--lab-only')
-  ? ['systemd-container debootstrap dbus iproute2 nftables procps', 'ca-certificates curl xz-utils binutils']
+  ? [
+      'systemd-container debootstrap dbus iproute2 nftables procps',
+      'ca-certificates curl xz-utils binutils',
+      'chromium fonts-dejavu-core',
+    ]
   : Object.keys(PACKAGES)
 const wanted = needed.flatMap((names) => names.split(' '))
 const isDebian = existsSync('/usr/bin/apt-get') && existsSync('/usr/bin/dpkg-query')

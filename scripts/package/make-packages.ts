@@ -52,7 +52,7 @@ export const makePackages = async (options: PackageOptions): Promise<Packages> =
   for (const arch of options.arches) {
     const { out, version, fast, places, programs } = options
     const folder = join(out, `release-linux-${arch}`)
-    layRelease(folder, {
+    await layRelease(folder, {
       root: places.root,
       arches: [arch],
       version,

@@ -26,7 +26,7 @@ export const makeNpmFolder = async (options: NpmFolderOptions): Promise<void> =>
   const { places, out, version, arches, packing } = options
   const programs = await bundleAll(out, version)
   const agents = await makeAgents({ ...options, programs }, [packing])
-  layRelease(join(out, 'npm'), {
+  await layRelease(join(out, 'npm'), {
     root: places.root,
     arches,
     version,

@@ -1,6 +1,7 @@
 import { copyFileSync, globSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { archive, type PackedEntry } from './archive.ts'
+import { layPage } from './page-files.ts'
 import type { Packing } from './compress.ts'
 import type { AgentBundle } from './agent-archive.ts'
 import { ARCHES, type Arch, type Runtime } from './runtime.ts'
@@ -26,7 +27,7 @@ const EXECUTABLES = new Set(['node', 'install-coordinator.sh'])
  * Lays out the folder that the coordinator and the CLI run from (and are installed from); what was there is
  * replaced.
  */
-export const layRelease = (folder: string, parts: ReleaseParts): void => {
+export const layRelease = async (folder: string, parts: ReleaseParts): Promise<void> => {
   const { root, arches, version, runtime, agents } = parts
   rmSync(folder, { recursive: true, force: true })
   const sqlite = arches.map((arch) => `linux-${ARCHES[arch].node}.node`)
@@ -42,6 +43,8 @@ export const layRelease = (folder: string, parts: ReleaseParts): void => {
       ]),
     ),
     'assets/install.sh': join(root, 'deploy/install.sh'),
+    'grafana/drover.json': join(root, 'deploy/grafana/drover.json'),
+    'prometheus/rules.yaml': join(root, 'deploy/prometheus/rules.yaml'),
     'install-coordinator.sh': join(root, 'deploy/install-coordinator.sh'),
     'drover-coordinator.service': join(root, 'deploy/systemd/drover-coordinator.service'),
     ...Object.fromEntries(
@@ -64,6 +67,7 @@ export const layRelease = (folder: string, parts: ReleaseParts): void => {
       2,
     )}\n`,
   )
+  await layPage(join(folder, 'assets'))
   writeFileSync(join(folder, 'VERSION'), `${version}\n`)
 }
 

@@ -13,6 +13,7 @@ import { goBack } from './go-back.ts'
 import { grow } from './grow.ts'
 import { loseServer } from './lose-server.ts'
 import { print, title } from './print.ts'
+import { showPage } from './show-page.ts'
 import type { Stage } from './stage.ts'
 
 type Chapter = (stage: Stage) => Promise<void>
@@ -24,8 +25,8 @@ const STORIES: Readonly<
     { readonly servers: number; readonly workers: number; readonly chapters: readonly Chapter[] }
   >
 > = {
-  'three-servers': { servers: 3, workers: 2, chapters: [bringUp, grow, loseServer] },
-  'two-hosts': { servers: 1, workers: 1, chapters: [bringUp, closePorts, goBack] },
+  'three-servers': { servers: 3, workers: 2, chapters: [bringUp, grow, loseServer, showPage] },
+  'two-hosts': { servers: 1, workers: 1, chapters: [bringUp, closePorts, goBack, showPage] },
 }
 
 const HELP = `npm run demo [-- --story NAME] [--keep]

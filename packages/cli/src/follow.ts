@@ -1,4 +1,5 @@
 import { byName, type ForecastShown, type OrderShown, render, type RunShown } from '@drover/protocol'
+import { tellingWaits } from '@drover/protocol/say'
 import { cleanLine, cleanText } from './clean-text.ts'
 import { createWitness } from './bear-witness.ts'
 import { CliError } from './cli-error.ts'
@@ -8,7 +9,7 @@ import { readRun } from './read-run.ts'
 import { isRunning } from './render/is-running.ts'
 import { continueWith, runText } from './render/run.ts'
 import { mergeTexts, withoutNumbers } from './render/merge-texts.ts'
-import { tellingWaits, waitLines } from './render/waits.ts'
+import { waitLines } from './render/waits.ts'
 
 const EVERY = 1000
 const PATIENCE = 120_000

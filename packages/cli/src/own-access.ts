@@ -1,7 +1,7 @@
 import type { Access } from '@drover/protocol'
+import { span } from '@drover/protocol/say'
 import { CliError } from './cli-error.ts'
 import type { Io } from './io.ts'
-import { span } from './render/table.ts'
 
 const WEEK = 604_800_000
 

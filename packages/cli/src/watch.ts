@@ -4,11 +4,18 @@ import type { Io } from './io.ts'
 import { createScreen } from './live-screen.ts'
 import { jsonLine } from './render/machine.ts'
 import { ageFrom, clusterLines, hostLines, pictureRows, type Sight } from './render/picture.ts'
+import { answerOf, followLive } from './read-live.ts'
+import { wrapLines } from './render/wrap-line.ts'
 
 const EVERY = 1000
+/** After so many ms the clusters are read again although nothing has changed: their ages have. */
+const AT_LEAST = 10_000
 
 /** Where a watch shows what it sees; `lost` says why it sees nothing now. */
-type Show = { readonly see: (sights: readonly Sight[]) => void; readonly lost: (why: string) => void }
+type Show = {
+  readonly see: (sights: readonly Sight[], sentence: string | null) => void
+  readonly lost: (why: string) => void
+}
 
 const NOTHING = 'No clusters yet. Describe one in a spec and apply it: drover apply -f cluster.yaml'
 
@@ -16,12 +23,13 @@ const onTerminal = (io: Io): Show => {
   const screen = createScreen(io)
   let last: readonly string[] = []
   return {
-    see: (sights) => {
+    see: (sights, sentence) => {
+      const head = sentence === null ? [] : [...wrapLines([cleanLine(sentence)], io.columns), '']
       last =
         sights.length === 0
           ? [NOTHING]
           : sights.flatMap((sight, at) => [
-              ...(at === 0 ? [] : ['']),
+              ...(at === 0 ? head : ['']),
               ...pictureRows(sight, io.now(), io.columns),
             ])
       screen.draw(last)
@@ -79,12 +87,13 @@ const inPipe = (io: Io): Show => {
   const tell = onChange((text) => io.out(`${time(io.now())}  ${cleanLine(text)}\n`))
   const lost = onChange((text) => io.out(`${time(io.now())}  ${text}\n`))
   return {
-    see: (sights) => {
+    see: (sights, sentence) => {
       lost([])
+      const head = sentence === null ? [] : [{ key: '', text: sentence, mark: sentence }]
       tell(
         sights.length === 0
           ? [{ key: '', text: NOTHING, mark: '' }]
-          : sights.flatMap((sight) => piecesOf(sight, io.now())),
+          : [...head, ...sights.flatMap((sight) => piecesOf(sight, io.now()))],
       )
     },
     lost: (why) => lost([{ key: '', text: why, mark: why }]),
@@ -116,23 +125,43 @@ const showOf = (io: Io, output: string): Show => {
   return io.isTerminal ? onTerminal(io) : inPipe(io)
 }
 
+/** What is watched: of which cluster (else of all), how its details are read, and in which form it is shown. */
+export type Watched = {
+  readonly cluster: string | undefined
+  readonly look: () => Promise<readonly Sight[]>
+  readonly output: string
+}
+
 /**
- * Looks again each second until it is broken off: a terminal has a picture that is drawn over itself, a pipe
- * a line for each change, JSON a document for each. It outlives a coordinator that is away, but not one that
- * was never there.
+ * Shows what it sees each second until it is broken off: a terminal has a picture that is drawn over itself,
+ * a pipe a line for each change, JSON a document for each. It reads details when the live picture has
+ * changed, and each second where there is none. It outlives a coordinator that is away, but not one that was
+ * never there.
  */
-export const watch = async (
-  io: Io,
-  look: () => Promise<readonly Sight[]>,
-  output: string,
-): Promise<never> => {
+export const watch = async (io: Io, { cluster, look, output }: Watched): Promise<never> => {
   const show = showOf(io, output)
-  show.see(await look())
+  let read = { sights: await look(), at: io.now(), seq: -1 }
+  let followed = await followLive(io)
+  const see = (): void => {
+    const seen = followed.now()
+    show.see(read.sights, seen && answerOf(seen.live, cluster, io.now() - seen.heardAt).sentence)
+  }
+  const renew = async (): Promise<void> => {
+    if (followed.now() === null || io.now() - (followed.now()?.heardAt ?? 0) > 4 * AT_LEAST) {
+      followed.end()
+      followed = await followLive(io)
+    }
+    const seq = followed.now()?.live.seq ?? NaN
+    if (seq !== read.seq || io.now() - read.at >= AT_LEAST) read = { sights: await look(), at: io.now(), seq }
+  }
+  see()
   for (;;) {
     await io.sleep(EVERY)
     try {
-      show.see(await look())
+      await renew()
+      see()
     } catch (error) {
+      followed.end()
       if (!(error instanceof CliError)) throw error
       show.lost(`${cleanLine(error.message)}. Retrying every second; k3s and the Drover agents keep running.`)
     }

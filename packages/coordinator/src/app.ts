@@ -10,6 +10,7 @@ import { useIdempotency } from './api/idempotency.ts'
 import { API_LIMITS, type ApiLimits } from './api/limits.ts'
 import { useNotFound } from './api/not-found.ts'
 import { useOpenApi } from './api/openapi.ts'
+import { useRecord } from './api/record.ts'
 import { registerRoutes } from './api/register.ts'
 import { useRights } from './api/rights.ts'
 import { useStrictJson } from './api/strict-body.ts'
@@ -48,8 +49,9 @@ export const buildApp = async (context: Context, limits: ApiLimits = API_LIMITS)
   useAnswerTime(app)
   useHostHeader(app, context)
   useRights(app, context, limits)
-  useNotFound(app)
+  useNotFound(app, context)
   useIdempotency(app, context)
+  useRecord(app, context)
   await useOpenApi(app, context.settings.advertise)
   registerRoutes(app, context)
   await app.ready()

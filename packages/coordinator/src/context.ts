@@ -1,4 +1,4 @@
-import type { Event, Time } from '@drover/protocol'
+import type { Event, Proxies, Time } from '@drover/protocol'
 import type { Dial } from '@drover/protocol/node'
 import type { Assets } from './assets.ts'
 import type { Hub } from './hub/hub.ts'
@@ -25,6 +25,9 @@ export type Context = {
   readonly home: Home
   readonly settings: Settings
   readonly epoch: number
+  readonly startedAt: Time
+  /** On the way to the Internet. */
+  readonly proxies: Proxies | undefined
   readonly questions: Questions
   /** Where copies of snapshots go. */
   readonly copies: CopyStore

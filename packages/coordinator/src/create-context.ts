@@ -97,6 +97,8 @@ export const createContext = async (options: StartOptions): Promise<OpenedContex
     copies,
     freeBytes,
     epoch,
+    startedAt: now(),
+    proxies,
     assets: readAssets(options.assetsFolder),
     releases: createReleaseSums({ base: settings.releaseBase ?? RELEASES, now, proxies }),
     channels: createReleaseChannels({ base: channelBaseOf(settings), now, proxies }),

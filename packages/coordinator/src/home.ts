@@ -46,6 +46,11 @@ export const SettingsSchema = z.strictObject({
    * else upstream.
    */
   channelBase: MirrorSchema.optional(),
+  /** Networks that get `/metrics` without a token. */
+  metricsFrom: z
+    .array(z.union([z.cidrv4(), z.cidrv6()]))
+    .max(64)
+    .optional(),
 })
 /** See {@link SettingsSchema}. */
 export type Settings = z.infer<typeof SettingsSchema>
@@ -113,13 +118,14 @@ export const makeHome = async (home: Home, settings: Settings): Promise<void> =>
   writeDurably(home.settings, `${JSON.stringify({ ...keptSettings(home), ...settings }, null, 2)}\n`)
 }
 
-/** Mirrors were written by hand: setting up again keeps them, unless the file is damaged. */
-const keptSettings = (home: Home): Pick<Settings, 'releaseBase' | 'channelBase'> => {
+/** Mirrors and networks were written by hand: setting up again keeps them, unless the file is damaged. */
+const keptSettings = (home: Home): Pick<Settings, 'releaseBase' | 'channelBase' | 'metricsFrom'> => {
   const read = SettingsSchema.safeParse(existsSync(home.settings) ? settingsIn(home) : null)
-  const { releaseBase, channelBase } = read.success ? read.data : {}
+  const { releaseBase, channelBase, metricsFrom } = read.success ? read.data : {}
   return {
     ...(releaseBase === undefined ? {} : { releaseBase }),
     ...(channelBase === undefined ? {} : { channelBase }),
+    ...(metricsFrom === undefined ? {} : { metricsFrom }),
   }
 }
 

@@ -128,7 +128,7 @@ describe('the past', () => {
 })
 
 /** What may be read from its beginning: clusters, and what ends after the first rows in the order wanted. */
-const MAY_SCAN = /^SCAN (?:cluster\b|event$|run USING INDEX runs_by_start$)/
+const MAY_SCAN = /^SCAN (?:cluster\b|event$|audit$|run USING INDEX runs_by_start$)/
 const scans = (plans: readonly string[]): readonly string[] =>
   plans.filter((line) => line.startsWith('SCAN') && !MAY_SCAN.test(line))
 

@@ -18,6 +18,7 @@ import { keepNetworkChecked } from './keep-network-checked.ts'
 import { keepHistory } from './keep-history.ts'
 import { keepPolicies } from './loop/keep-policies.ts'
 import { keepTold } from './store-told.ts'
+import { keepNotifying } from './notify/keep-notifying.ts'
 
 /** A running coordinator; `port` is the one that it listens on. */
 export type Running = {
@@ -55,6 +56,7 @@ export const start = async ({
   const stopPolicies = keepPolicies(context)
   const stopForetelling = keepForetelling(context)
   const stopChecks = keepNetworkChecked(context)
+  const stopNotifying = keepNotifying(context)
   loop.wake(null)
   log.info(
     { address: settings.advertise.join(' ') },
@@ -63,6 +65,7 @@ export const start = async ({
   const stop = async (): Promise<void> => {
     stopBackups()
     stopChecks()
+    await stopNotifying()
     await stopRenewal()
     await stopHistory()
     await stopPolicies()

@@ -21,8 +21,9 @@ export {
 export { ClaimSchema, type Claim } from './claim.ts'
 export { type Json, JsonSchema, canonicalJson } from './json.ts'
 export { ERRORS, type ErrorCode, ErrorCodeSchema, DroverError } from './errors.ts'
-export { type SaidCode, SaidSchema, type Said, say, render } from './said.ts'
-export { nextStep } from './say/next-steps.ts'
+export { type SaidCode, SaidSchema, type Said } from './said.ts'
+export { say, render } from './say/render.ts'
+export { NEXT_STEPS, nextStep } from './say/next-steps.ts'
 export { CHECKS, type CheckCode, type CheckText } from './say/check-sentences.ts'
 export { type CheckExplained, explainCheck } from './say/explain-check.ts'
 export { byName, shortNames } from './say/host-names.ts'
@@ -384,3 +385,16 @@ export {
   STATIC_CHARTS,
 } from './k3s/charts.ts'
 export { PACKAGE_SETS, type PackageManager, type PackageSet, packagesMark } from './k3s/packages.ts'
+export { type AuditEntry, AuditEntrySchema, type LogEntry } from './resources/audit.ts'
+export type { Live, LiveChange, LiveCluster, LiveHost } from './resources/live.ts'
+export type { ClusterShape, Outline, SpecText } from './resources/outline.ts'
+export {
+  type Receiver,
+  type ReceiverBody,
+  ReceiverBodySchema,
+  RECEIVER_FORMS,
+  type ReceiverForm,
+} from './resources/receiver.ts'
+export type { Session } from './resources/session.ts'
+export type { RestorePoint } from './resources/snapshot.ts'
+export { AUDIT_DAYS, auditDigest, findBreak } from './audit-chain.ts'

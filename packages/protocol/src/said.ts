@@ -13,13 +13,3 @@ export const SaidSchema: z.ZodType<Said> = z.strictObject({
 })
 /** See {@link SaidSchema}. */
 export type Said = { readonly code: SaidCode; readonly args: Readonly<Record<string, string | number>> }
-
-/** Builds an explanation. */
-export const say = (code: SaidCode, args: Said['args'] = {}): Said => ({ code, args })
-
-/** Fills the `{name}` places of a text; an argument that is missing shows as `?`. */
-export const fill = (text: string, args: Said['args']): string =>
-  text.replaceAll(/\{(\w+)\}/g, (_, key: string) => String(args[key] ?? '?'))
-
-/** The sentence for people. */
-export const render = (said: Said): string => fill(SENTENCES[said.code], said.args)

@@ -56,11 +56,13 @@ export const OWN = {
   revokedAt: null,
 } satisfies Access
 
-/** What tests of something else need not answer: who one is, and the checks that older coordinators lack. */
+/** What tests of something else need not answer: who one is, and the routes that older coordinators lack. */
 const unasked = (line: string): unknown => {
   if (line === 'GET /api/v1/access/own') return OWN
   if (line === 'GET /api/v1/findings') return []
-  return line.endsWith('/checks') ? new CliError(1, 'there is no such route (resource.unknown)') : undefined
+  return line.endsWith('/checks') || line.endsWith('/live')
+    ? new CliError(1, 'there is no such route (resource.unknown)')
+    : undefined
 }
 
 /** Makes one. */

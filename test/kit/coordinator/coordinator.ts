@@ -83,6 +83,7 @@ const UNLIMITED: ApiLimits = {
     kubeconfig: PLENTY,
     'join-token': PLENTY,
     copy: PLENTY,
+    'sign-in': PLENTY,
   },
 }
 

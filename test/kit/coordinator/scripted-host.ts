@@ -49,6 +49,8 @@ export type ScriptedHost = {
   }) => 'open' | 'refused' | 'timeout' | 'unreachable' | null
   /** The print of the server token that its snapshots need; absent: some other one. */
   snapshotToken?: string
+  /** When it took its first snapshot; the others follow a ms apart. Absent: in 1970. */
+  snapshotsFrom?: number
   /** Volumes whose data is on its own disk; absent: it doesn't tell. */
   volumes?: readonly string[]
   /** Probes that it was asked for and has answered. */
@@ -318,6 +320,7 @@ const snapshotOf = (
     readonly cluster: string
     readonly incarnation: number
     readonly at: number
+    readonly from: number
     readonly token: string
     readonly datastore: SnapshotFact['datastore']
   },
@@ -326,7 +329,7 @@ const snapshotOf = (
   cluster: ClusterNameSchema.parse(about.cluster),
   incarnation: about.incarnation,
   datastore: about.datastore,
-  at: about.at,
+  at: about.from + about.at,
   bytes: SNAPSHOT_BYTES.length,
   sha256: createHash('sha256').update(SNAPSHOT_BYTES).digest('hex'),
   grade: 'consistent',
@@ -367,6 +370,7 @@ export const factsOf = (host: ScriptedHost): FromAgent<'facts'> => {
       snapshotOf(name, {
         ...held,
         at: index,
+        from: host.snapshotsFrom ?? 0,
         token: host.snapshotToken ?? '0123456789ab',
         datastore: host.facts.config?.text.includes('etcd-arg') === true ? 'etcd' : 'sqlite',
       }),

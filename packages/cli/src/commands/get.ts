@@ -4,6 +4,8 @@ import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { dialPorts, differs } from '../dial-ports.ts'
 import type { Io } from '../io.ts'
+import { readDeeds } from '../read-audit.ts'
+import { AUDIT_LISTING } from '../render/audit.ts'
 import { certificateListing, certificateRows } from '../render/certificates.ts'
 import { membersText } from '../render/etcd.ts'
 import { firingListing } from '../render/firings.ts'
@@ -18,15 +20,26 @@ import {
 } from '../render/listings.ts'
 import { listText, type Output, OUTPUTS } from '../render/output.ts'
 import { DIALLED_LISTING, portsText } from '../render/ports.ts'
+import { receiverListing } from '../render/receivers.ts'
 import { topologyText } from '../render/topology.ts'
 import { topologySvg } from '../render/topology-svg.ts'
 import { versionListing } from '../render/versions.ts'
 import { nameArgument } from './describe.ts'
+import { minutesOf } from './install-line.ts'
 
 /** What is listed: of one cluster, and from where, as far as that was said. */
-type Asked = { readonly cluster?: string | undefined; readonly from?: string | undefined }
+type Asked = {
+  readonly cluster?: string | undefined
+  readonly from?: string | undefined
+  readonly since?: string | undefined
+}
 
-type Options = { readonly output: Output | 'svg'; readonly from?: string; readonly dial?: true }
+type Options = {
+  readonly output: Output | 'svg'
+  readonly from?: string
+  readonly dial?: true
+  readonly since?: string
+}
 
 const oneCluster = (what: string, cluster: string | undefined): string => {
   if (cluster === undefined) throw new CliError(2, `which cluster? drover get ${what} CLUSTER`)
@@ -78,6 +91,16 @@ const LISTS: Readonly<Record<string, (io: Io, output: Output, asked: Asked) => P
     const wanted = all.filter((one) => cluster === undefined || one.cluster === cluster)
     return listText(certificateRows(wanted, output), certificateListing(io.now()), output)
   },
+  receivers: async (io, output) =>
+    listText(await io.client().call('receiver.list'), receiverListing(io.now()), output),
+  audit: async (io, output, { cluster, since = '7d' }) => {
+    const all = await readDeeds(io, minutesOf(since) * 60_000)
+    return listText(
+      all.filter((one) => cluster === undefined || one.cluster === cluster),
+      AUDIT_LISTING,
+      output,
+    )
+  },
   versions: async (io, output, { cluster }) => {
     const all = await io.client().call('version.list')
     return listText(
@@ -128,10 +151,13 @@ const OF_CLUSTER: readonly string[] = [
   'topology',
   'certificates',
   'versions',
+  'audit',
 ]
 
 /** What was given that this list doesn't take. */
-const refuseOthers = (what: string, cluster: string | undefined, { from, dial }: Options): void => {
+const refuseOthers = (what: string, cluster: string | undefined, { from, dial, since }: Options): void => {
+  if (since !== undefined && what !== 'audit')
+    throw new CliError(2, `--since is only for audit: drover get audit --since ${since}`)
   if (cluster !== undefined && !OF_CLUSTER.includes(what))
     throw new CliError(2, `unexpected argument ${JSON.stringify(cluster)}; use: drover get ${what}`)
   if (from !== undefined && what !== 'ports')
@@ -145,12 +171,12 @@ export const get: CliCommand = (program: Command, io) => {
   program
     .command('get')
     .description(
-      'list hosts, clusters, runs, tokens, artifacts, snapshots, etcd members of a cluster, its open ports, its topology (hosts and networks), firings (what schedules did and will do), certificates (until when they are valid), or versions (of k3s and Drover)',
+      'list hosts, clusters, runs, tokens, artifacts, snapshots, etcd members of a cluster, its open ports, its topology (hosts and networks), firings (what schedules did and will do), certificates (until when they are valid), versions (of k3s and Drover), receivers (where word goes), or audit (who did what)',
     )
     .addArgument(new Argument('<what>', 'what to list').choices(Object.keys(LISTS)))
     .argument(
       '[cluster]',
-      'only for this cluster (runs, snapshots, members, ports, topology, firings, certificates and versions)',
+      'only for this cluster (runs, snapshots, members, ports, topology, firings, certificates, versions and audit)',
       nameArgument,
     )
     .addOption(
@@ -163,17 +189,18 @@ export const get: CliCommand = (program: Command, io) => {
       '--dial',
       'connect to each TCP port from here, the address of --from; exit code 3 where one differs (ports)',
     )
+    .option('--since <time>', 'how far back, such as 12h or 30d (audit; default: 7d)')
     .addHelpText(
       'after',
       '\nExample: drover get hosts -o wide\n         drover get ports home --from 203.0.113.7',
     )
     .action(async (what: string, cluster: string | undefined, options: Options) => {
-      const { output, from } = options
+      const { output, from, since } = options
       refuseOthers(what, cluster, options)
       if (output !== 'svg')
         return options.dial === true
           ? showDialled(io, output, { cluster, from })
-          : io.out((await LISTS[what]?.(io, output, { cluster, from })) ?? '')
+          : io.out((await LISTS[what]?.(io, output, { cluster, from, since })) ?? '')
       if (what !== 'topology')
         throw new CliError(2, '-o svg is only for a topology: drover get topology CLUSTER -o svg')
       return io.out(topologySvg(await topologyOf(io, cluster)))

@@ -3,16 +3,20 @@ import { adopt } from './adopt.ts'
 import { apply, plan } from './apply.ts'
 import { approve } from './approve.ts'
 import { artifacts } from './artifacts.ts'
+import { audit } from './audit.ts'
 import { bundle } from './bundle.ts'
 import { check } from './check.ts'
 import { completeWords, completion } from './completion.ts'
 import { describe } from './describe.ts'
+import { discard } from './discard.ts'
 import { get } from './get.ts'
 import { init, login } from './init.ts'
 import { installLine } from './install-line.ts'
 import { kubeconfig } from './kubeconfig.ts'
 import { logs } from './logs.ts'
 import { deleteCluster, remove } from './remove.ts'
+import { notify } from './notify.ts'
+import { open } from './open.ts'
 import { release } from './release.ts'
 import { replace } from './replace.ts'
 import { restore } from './restore.ts'
@@ -36,7 +40,11 @@ export const COMMANDS: readonly CliCommand[] = [
   apply,
   adopt,
   approve,
+  discard,
   status,
+  open,
+  notify,
+  audit,
   pause,
   resume,
   cancel,

@@ -1,8 +1,8 @@
 import { Option } from 'commander'
 import { JoinTokenBodySchema } from '@drover/protocol'
+import { span } from '@drover/protocol/say'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
-import { span } from '../render/table.ts'
 
 const collect = (text: string, before: readonly string[]): readonly string[] => [...before, text]
 

@@ -1,4 +1,5 @@
 import { answerContextOf, type ClusterName, type RequestId } from '@drover/protocol'
+import { isEndpoint } from '@drover/protocol/say'
 import { fromText, fromUtf8, generateSealPair, openSealed, toText } from '@drover/protocol/node'
 import { cleanText } from '../clean-text.ts'
 import { CliError } from '../cli-error.ts'
@@ -6,7 +7,6 @@ import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { kubeconfigEnd } from '../kubeconfig-end.ts'
 import { dayOf } from '../render/certificates.ts'
-import { isEndpoint } from '../render/what-if.ts'
 import { nameArgument } from './describe.ts'
 
 const EVERY = 250

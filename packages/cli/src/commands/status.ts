@@ -1,16 +1,18 @@
 import { Option } from 'commander'
 import type { Cluster, RouteAnswer } from '@drover/protocol'
-import { cleanText } from '../clean-text.ts'
+import { cleanLine, cleanText } from '../clean-text.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
 import { warnOfEnd } from '../own-access.ts'
+import { answerOf, readLive } from '../read-live.ts'
 import { readRunOf } from '../read-run.ts'
 import { inColumns } from '../render/columns.ts'
 import { findingRows } from '../render/finding.ts'
 import { jsonText } from '../render/machine.ts'
 import type { Sight } from '../render/picture.ts'
 import { statusText } from '../render/status.ts'
+import { wrapLines } from '../render/wrap-line.ts'
 import { watch } from '../watch.ts'
 import { nameArgument } from './describe.ts'
 
@@ -31,9 +33,19 @@ const textOf = async (io: Io, name: string | undefined): Promise<string> => {
   const sights = await look(io, name)
   if (sights.length === 0)
     return 'No clusters yet. Describe one in a spec and apply it: drover apply -f cluster.yaml\n'
-  return sights
-    .map(({ cluster, run }) => statusText(cluster, run, { now: io.now(), columns: io.columns }))
-    .join('\n')
+  const live = await readLive(io)
+  return [
+    ...(live === null
+      ? []
+      : [`${wrapLines([cleanLine(answerOf(live, name).sentence)], io.columns).join('\n')}\n`]),
+    ...sights.map(({ cluster, run }) => statusText(cluster, run, { now: io.now(), columns: io.columns })),
+  ].join('\n')
+}
+
+/** Each cluster with its sentence. */
+const answered = async (io: Io, name: string | undefined): Promise<readonly object[]> => {
+  const [clusters, live] = [await clustersOf(io, name), await readLive(io)]
+  return clusters.map((cluster) => ({ ...cluster, ...(live && { answer: answerOf(live, cluster.name) }) }))
 }
 
 type Findings = RouteAnswer<'finding.list'>
@@ -77,9 +89,10 @@ export const status: CliCommand = (program, io) => {
       "\n--watch doesn't stop when the run ends; drover apply --wait does, with the result as its exit code.",
     )
     .action(async (name: string | undefined, options: { watch?: boolean; output: string }) => {
-      if (options.watch === true) return watch(io, () => look(io, name), options.output)
+      if (options.watch === true)
+        return watch(io, { cluster: name, look: () => look(io, name), output: options.output })
       if (options.output === 'json') {
-        io.out(jsonText(await clustersOf(io, name)))
+        io.out(jsonText(await answered(io, name)))
         return warnOfEnd(io)
       }
       const here = name === undefined ? await findHere(io) : []

@@ -44,6 +44,8 @@ describe('completion', () => {
       'topology',
       'firings',
       'certificates',
+      'receivers',
+      'audit',
       'versions',
     ])
     expect(await words('get', 'hosts', '-o', 'j')).toEqual(['json'])

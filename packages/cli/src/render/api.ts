@@ -1,5 +1,5 @@
 import type { Cluster } from '@drover/protocol'
-import { isEndpoint } from './what-if.ts'
+import { isEndpoint } from '@drover/protocol/say'
 
 type Member = Cluster['members'][number]
 

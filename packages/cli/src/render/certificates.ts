@@ -1,6 +1,6 @@
 import type { CertificatesShown } from '@drover/protocol'
+import { span } from '@drover/protocol/say'
 import type { Listing, Output } from './output.ts'
-import { span } from './table.ts'
 
 /** What uses a certificate, in the words of the list. */
 const USES: Readonly<Record<CertificatesShown['use'], string>> = {

@@ -1,9 +1,9 @@
 import { type Host, type HostChecks, type Inventory, render } from '@drover/protocol'
+import { span } from '@drover/protocol/say'
 import { cleanText } from '../clean-text.ts'
 import { inColumns } from './columns.ts'
 import { faultRows } from './host-checks.ts'
 import { etcdWord } from './listings.ts'
-import { span } from './table.ts'
 
 /** Everything known of a host, each section with its age. */
 export const describeHost = (

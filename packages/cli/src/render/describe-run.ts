@@ -6,9 +6,9 @@ import {
   type StepLine,
   stepLines,
 } from '@drover/protocol'
+import { span } from '@drover/protocol/say'
 import { cleanText } from '../clean-text.ts'
 import { evidenceOf, indented, runHead, runWaits } from './run.ts'
-import { span } from './table.ts'
 import { wrapLines } from './wrap-line.ts'
 
 type View = { readonly now: number; readonly columns: number; readonly steps: boolean }

@@ -1,8 +1,8 @@
 import type { Cluster, EtcdShown } from '@drover/protocol'
+import { span } from '@drover/protocol/say'
 import { cleanText } from '../clean-text.ts'
 import { listText, type Listing, type Output } from './output.ts'
 import { jsonText, yamlText } from './machine.ts'
-import { span } from './table.ts'
 
 type Member = EtcdShown['members'][number]
 

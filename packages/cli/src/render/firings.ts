@@ -1,6 +1,6 @@
 import type { FiringShown } from '@drover/protocol'
+import { span } from '@drover/protocol/say'
 import type { Listing } from './output.ts'
-import { span } from './table.ts'
 
 const timeOf = (at: number): string => new Date(at).toISOString().slice(0, 16).replace('T', ' ')
 

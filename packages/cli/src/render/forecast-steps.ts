@@ -1,9 +1,9 @@
 import { type ForecastShown, render, type WaitShown } from '@drover/protocol'
+import { asksAfter } from '@drover/protocol/say'
 import { cleanText } from '../clean-text.ts'
 import { findingLines } from './finding.ts'
 import { noSteps, onFailure } from './plan-notes.ts'
 import { table } from './table.ts'
-import { asksAfter } from './waits.ts'
 import { wrapLines } from './wrap-line.ts'
 
 /**

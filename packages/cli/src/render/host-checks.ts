@@ -1,7 +1,7 @@
 import type { CheckShown, HostChecks } from '@drover/protocol'
+import { span } from '@drover/protocol/say'
 import { cleanText } from '../clean-text.ts'
 import { inColumns, wrapWords } from './columns.ts'
-import { span } from './table.ts'
 
 const LEVELS = { fatal: 'ERROR', asks: 'WARNING', note: 'info' } as const
 const RANK = { note: 0, asks: 1, fatal: 2 } as const

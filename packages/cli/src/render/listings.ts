@@ -7,10 +7,9 @@ import {
   type SnapshotShown,
   type Token,
 } from '@drover/protocol'
+import { span, stepsDone, stepsOf } from '@drover/protocol/say'
 import { lostEndpoint } from './api.ts'
 import type { Listing } from './output.ts'
-import { stepsDone, stepsOf } from './steps-done.ts'
-import { span } from './table.ts'
 
 const ago = (now: number, at: number | null): string => (at === null ? 'never' : `${span(now - at)} ago`)
 const labels = (all: Readonly<Record<string, string>>): string =>

@@ -6,6 +6,7 @@ import {
   type RunShown,
   type WaitShown,
 } from '@drover/protocol'
+import { asksAfter, span, stepsDone, stepsOf, tellingWaits } from '@drover/protocol/say'
 import { cleanLine } from '../clean-text.ts'
 import { apiLines } from './api.ts'
 import { toleranceText } from './etcd.ts'
@@ -13,9 +14,6 @@ import { findingLines } from './finding.ts'
 import { hostTable, MOST_HOSTS } from './host-table.ts'
 import { isRunning } from './is-running.ts'
 import { continueWith } from './run.ts'
-import { stepsDone, stepsOf } from './steps-done.ts'
-import { span } from './table.ts'
-import { asksAfter, tellingWaits } from './waits.ts'
 import { wrapLines } from './wrap-line.ts'
 
 /** What a watch looks at: a cluster and its open or last run. */

@@ -8,12 +8,11 @@ import {
   type StepLine,
   stepLines,
 } from '@drover/protocol'
+import { span, stepsDone, stepsOf, tellingWaits } from '@drover/protocol/say'
 import { inColumns } from './columns.ts'
 import { mergeTexts, withoutNumbers } from './merge-texts.ts'
 import { isRunning } from './is-running.ts'
-import { stepsDone, stepsOf } from './steps-done.ts'
-import { span } from './table.ts'
-import { tellingWaits, waitLines } from './waits.ts'
+import { waitLines } from './waits.ts'
 import { wrapLines } from './wrap-line.ts'
 
 type Row = readonly string[]

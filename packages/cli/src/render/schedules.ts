@@ -1,6 +1,7 @@
 import type { Cluster } from '@drover/protocol'
+import { span } from '@drover/protocol/say'
 import { cleanText } from '../clean-text.ts'
-import { span, table } from './table.ts'
+import { table } from './table.ts'
 
 /**
  * What the servers of a cluster do by themselves, when they did it last and will do it next; empty where

@@ -1,4 +1,5 @@
 import type { Cluster, RunShown } from '@drover/protocol'
+import { span } from '@drover/protocol/say'
 import { cleanText } from '../clean-text.ts'
 import { addonLines } from './addons.ts'
 import { apiLines } from './api.ts'
@@ -6,7 +7,6 @@ import { inColumns } from './columns.ts'
 import { findingRows } from './finding.ts'
 import { hostTable } from './host-table.ts'
 import { runText, type RunView } from './run.ts'
-import { span } from './table.ts'
 import { wrapLines } from './wrap-line.ts'
 
 const memberRow = (member: Cluster['members'][number], now: number): readonly string[] => [

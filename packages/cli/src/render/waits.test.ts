@@ -1,6 +1,7 @@
 import { say, type WaitShown } from '@drover/protocol'
+import { tellingWaits } from '@drover/protocol/say'
 import { expect, it } from 'vitest'
-import { tellingWaits, waitLines } from './waits.ts'
+import { waitLines } from './waits.ts'
 
 const onOrder = (code: 'wait.order' | 'wait.order.silent', host: string): WaitShown => ({
   key: `order@k3s.start@${host}`,

@@ -1,22 +1,8 @@
 import { groupAlike, render, shortNames, type WaitShown } from '@drover/protocol'
-import { span } from './table.ts'
+import { asksAfter, span } from '@drover/protocol/say'
 
 /** `now`: says for how long already; `isWhole`: names every host, so that the line can be searched. */
 export type WaitView = { readonly now?: number; readonly isWhole?: boolean }
-
-/**
- * Waits that say something of their own: that for an order tells no more than the order itself, until its
- * host falls silent.
- */
-export const tellingWaits = (waits: readonly WaitShown[]): readonly WaitShown[] =>
-  waits.filter(({ reason }) => reason.code !== 'wait.order')
-
-/** Waits that nobody is asked about: a window opens in any case, and who is away holds nobody up. */
-const UNASKED: readonly WaitShown['reason']['code'][] = ['wait.window', 'wait.window.renew', 'wait.away']
-
-/** When a wait ends in a question. */
-export const asksAfter = ({ reason, limitMs }: WaitShown): string =>
-  UNASKED.includes(reason.code) ? '' : `; asks you after ${span(limitMs)}`
 
 /** Waits for people, alike ones together: who waits, what for, what ends it, when you are asked. */
 export const waitLines = (

@@ -15,12 +15,6 @@ it('the address alone tells a program where to go on', async () => {
   for (const place of [json['openapi'], json['health']]) expect((await get(String(place))).status).toBe(200)
 })
 
-it('the address alone is a page in a browser', async () => {
-  const { headers, text } = await get('/', 'text/html,application/xhtml+xml,*/*;q=0.8')
-  expect(headers['content-type']).toBe('text/html; charset=utf-8')
-  expect(text).toContain('href="/openapi.json"')
-})
-
 it('the description is served to everybody, with the addresses of this coordinator', async () => {
   const { status, json } = await get('/openapi.json')
   expect([status, json['openapi'], json['servers']]).toEqual([

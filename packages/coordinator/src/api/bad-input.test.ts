@@ -6,9 +6,6 @@ import { call, type TestCall } from '@drover/test/kit/coordinator/call.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import { readJoinTokens } from '../store/join-tokens.ts'
 
-// What waits for later surfaces: If-Match (24; no route takes it), tokens with a cluster scope and user
-// profiles (30), and CSRF tokens of a web page (26; until there is one, cookies and other sites' pages are
-// refused altogether).
 const world = {} as { coordinator: TestCoordinator; operator: string; port: number }
 
 beforeAll(async () => {

@@ -15,11 +15,13 @@ import { askRotation } from '../loop/rotate.ts'
 import { askDeletion, askKubeconfig, showRequest } from '../loop/requests.ts'
 import { showEtcd } from '../show/etcd.ts'
 import { showPorts } from '../show/ports.ts'
+import { showApprovedSpec } from '../show/spec-text.ts'
 import { showTopology } from '../show/topology.ts'
 import { showCluster } from '../show/cluster.ts'
 import { showKnownCluster } from '../show/known-clusters.ts'
 import { showFinding } from '../show/wait.ts'
 import type { ClusterRow } from '../store/clusters.ts'
+import { writeSpecText } from '../store/forecast-notes.ts'
 import { readPendingForecasts } from '../store/forecasts.ts'
 import { FaultsError } from './error-handler.ts'
 import { foundCluster, shownForecast } from './found.ts'
@@ -89,24 +91,26 @@ export const clusters: Handlers<'cluster'> = {
       measureRoundTrips(context, spec, among),
       awaitOrders(context, spec.cluster),
     ])
-    return shownForecast(
+    const made = await makeForecast(
       context,
-      await makeForecast(
-        context,
-        {
-          spec,
-          by: principal.name,
-          from: ip,
-          among,
-          notes: [...notes, ...used, ...blocked],
-          versionWord,
-          isAdoption,
-          followsAddresses: true,
-        },
-        askOfReturned(context.world, spec.cluster),
-      ),
+      {
+        spec,
+        by: principal.name,
+        from: ip,
+        among,
+        notes: [...notes, ...used, ...blocked],
+        versionWord,
+        isAdoption,
+        followsAddresses: true,
+      },
+      askOfReturned(context.world, spec.cluster),
     )
+    await writeSpecText(context.db, made.row.id, { text: body.spec, files: body.files ?? {} })
+    return shownForecast(context, made)
   },
+
+  'cluster.spec': async (context, { params }) =>
+    showApprovedSpec(context, foundCluster(context, params.name)),
 
   'cluster.adopt': async (context, { params, body }) => ({
     spec: await specOfRunning(context, params.name, body.from),

@@ -30,6 +30,7 @@ const TEXT = { schema: { type: 'string' } }
 const MEDIA: Readonly<Record<string, Json>> = {
   'application/json': { schema: { type: 'object' } },
   'text/event-stream': TEXT,
+  'text/plain': TEXT,
   'text/x-shellscript': TEXT,
 }
 
@@ -90,7 +91,7 @@ const header = (name: string, description: string): Json => ({
   schema: { type: 'string' },
 })
 
-const headersOf = ({ method, gives, answersSecret }: Route): readonly Json[] => [
+const headersOf = ({ method, about, answersSecret }: Route): readonly Json[] => [
   ...(method === 'POST' && answersSecret !== true
     ? [
         header(
@@ -99,7 +100,7 @@ const headersOf = ({ method, gives, answersSecret }: Route): readonly Json[] => 
         ),
       ]
     : []),
-  ...(gives === 'events' ? [header('Last-Event-ID', 'the same as `after`, as browsers send it')] : []),
+  ...(about === 'event' ? [header('Last-Event-ID', 'the same as `after`, as browsers send it')] : []),
 ]
 
 const bodyOf = ({ takes, takesSpec }: Route, body: Json | undefined): Json | undefined => {

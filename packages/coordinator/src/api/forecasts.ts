@@ -1,19 +1,44 @@
 import { DroverError, type Forecast } from '@drover/protocol'
 import type { Context } from '../context.ts'
-import { approve } from '../loop/approve.ts'
+import { approve, discard } from '../loop/approve.ts'
 import { hostsOf, readContent } from '../loop/make-forecast.ts'
 import { showForecast } from '../show/forecast.ts'
+import { showOutline } from '../show/outline.ts'
 import { showRun } from '../show/run.ts'
-import { type ForecastRow, readForecast, readRunOfForecast } from '../store/forecasts.ts'
+import { showPlannedSpec } from '../show/spec-text.ts'
+import { type ForecastRow, readForecast, readForecastIds, readRunOfForecast } from '../store/forecasts.ts'
 import { clusterOf } from '../world/world.ts'
 import type { Handlers } from './types.ts'
 
-/** Forecasts: one, and its approval by hash, which starts a run. */
+const MOST = 100
+
+/** Forecasts: list, one, its approval by hash, which starts a run, and its end without one. */
 export const forecasts: Handlers<'forecast'> = {
   'forecast.read': async (context, { params }) => {
     const row = await found(context, params.id)
     const run = await readRunOfForecast(context.db, row.id)
     return showForecast(context.world, row, { content: readContent(row), run })
+  },
+
+  'forecast.list': async (context, { query, principal }) => {
+    const ids = await readForecastIds(context.db, {
+      cluster: query.cluster ?? principal.cluster,
+      isApproved: query.approved === 'yes',
+      limit: Math.min(MOST, Number(query.limit ?? MOST)),
+    })
+    const all = []
+    for (const id of ids) all.push(await showOutline(context, await found(context, id)))
+    return all
+  },
+
+  'forecast.outline': async (context, { params }) => showOutline(context, await found(context, params.id)),
+
+  'forecast.spec': async (context, { params }) => showPlannedSpec(context, await found(context, params.id)),
+
+  'forecast.discard': async (context, { params, principal }) => {
+    const row = await found(context, params.id)
+    await discard(context, row, principal.name)
+    return showOutline(context, row)
   },
 
   'forecast.approve': async (context, { params, body, principal }) => {

@@ -11,6 +11,7 @@ import { replaceHost } from '../loop/replace-host.ts'
 import { showHost } from '../show/host.ts'
 import { showKnownHosts } from '../show/known-hosts.ts'
 import { showHostChecks } from '../show/host-checks.ts'
+import { showRules } from '../show/ports.ts'
 import type { HostRow } from '../store/hosts.ts'
 import { clusterOf, hostByName } from '../world/world.ts'
 import { shownForecast } from './found.ts'
@@ -27,6 +28,8 @@ export const hosts: Handlers<'host'> = {
 
   'host.read': async (context, { params }) =>
     showHost(context.world, found(context, params.name), context.now()),
+
+  'host.rules': async (context, { params }) => showRules(context.world, found(context, params.name)),
 
   'host.approve': async (context, { params, principal }) => {
     const active = await context.turn(() => accept(context, found(context, params.name), principal.name))

@@ -1,6 +1,7 @@
 import { access } from './access.ts'
 import { api } from './api.ts'
 import { artifacts } from './artifacts.ts'
+import { audit } from './audit.ts'
 import { certificates } from './certificates.ts'
 import { clusters } from './clusters.ts'
 import { copies } from './copies.ts'
@@ -11,8 +12,12 @@ import { forecasts } from './forecasts.ts'
 import { health } from './health.ts'
 import { hosts } from './hosts.ts'
 import { installer } from './installer.ts'
+import { live } from './live.ts'
+import { metrics } from './metrics.ts'
+import { receivers } from './receivers.ts'
 import { requests } from './requests.ts'
 import { runs } from './runs.ts'
+import { sessions } from './sessions.ts'
 import { snapshots } from './snapshots.ts'
 import { succession } from './succession.ts'
 import { tokens } from './tokens.ts'
@@ -40,4 +45,9 @@ export const HANDLERS: Handlers<string> = {
   ...events,
   ...succession,
   ...installer,
+  ...live,
+  ...audit,
+  ...metrics,
+  ...receivers,
+  ...sessions,
 }

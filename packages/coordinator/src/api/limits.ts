@@ -28,6 +28,7 @@ export const API_LIMITS: ApiLimits = {
       burst: 60,
       says: 'the limit is 30 requests about snapshot copies a minute',
     },
+    'sign-in': { perSecond: 5 / 60, burst: 5, says: 'the limit is 5 sign-ins a minute for one address' },
     'join-token': { perSecond: 60 / 3600, burst: 60, says: 'the limit is 60 install lines an hour' },
   },
   connections: { perAddress: 1_024, all: 4_096 },

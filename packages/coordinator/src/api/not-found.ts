@@ -1,10 +1,13 @@
 import { DroverError, ROUTES } from '@drover/protocol'
+import type { Context } from '../context.ts'
+import { isForScreen, sendPageFile } from './page.ts'
 import type { Api } from './types.ts'
 
-/** Tells a path that no route has from a method that its route does not take. */
-export const useNotFound = (app: Api): void => {
+/** Tells a path that no route has from a method that its route does not take; those of the web page get that. */
+export const useNotFound = (app: Api, { assets }: Pick<Context, 'assets'>): void => {
   const patterns = Object.values(ROUTES).map((route) => patternOf(route.path))
-  app.setNotFoundHandler((request) => {
+  app.setNotFoundHandler((request, reply) => {
+    if (isForScreen(request)) return sendPageFile(assets, reply)
     const path = request.url.split('?')[0] ?? ''
     const isRoute = patterns.some((pattern) => pattern.test(path))
     throw isRoute

@@ -16,7 +16,8 @@ const STREAM_WAIT_MS = 30_000
 
 /**
  * Budgets by the class that a route declares. A class of its own is spent beside the general one, and given
- * back where the answer is an error: what was not given does not count. Downloads are spent alone.
+ * back where the answer is an error: what was not given does not count. Downloads are spent alone, and a
+ * sign-in that fails counts.
  */
 export const useRates = (app: Api, { now }: Pick<Context, 'now'>, limits: ApiLimits): Spend => {
   const budgets = new Map<RateClass, Budgets>(
@@ -29,7 +30,8 @@ export const useRates = (app: Api, { now }: Pick<Context, 'now'>, limits: ApiLim
   app.decorateRequest('spent', null)
   app.addHook('onResponse', async (request, reply) => {
     const { spent } = request
-    if (spent !== null && reply.statusCode >= 400) budgets.get(spent.rate)?.give(spent.who)
+    if (spent !== null && spent.rate !== 'sign-in' && reply.statusCode >= 400)
+      budgets.get(spent.rate)?.give(spent.who)
   })
   return (request, reply, who) => {
     const { rate = 'general', gives }: Partial<Route> = request.routeOptions.config.route ?? {}
@@ -38,11 +40,11 @@ export const useRates = (app: Api, { now }: Pick<Context, 'now'>, limits: ApiLim
       budgets.get(rate)?.take(who)
       request.spent = { rate, who }
     }
-    if (gives === 'events') streams.open(who, reply)
+    if (gives === 'events') streams.open(request.principal.session?.cookie ?? who, reply)
   }
 }
 
-/** Counts the streams that each person has open. */
+/** Counts the streams that each person, or each session of the web page, has open. */
 const createStreams = (most: number): { readonly open: (who: string, reply: FastifyReply) => void } => {
   const counts = new Map<string, number>()
   const add = (who: string, change: 1 | -1): void => {

@@ -6,6 +6,7 @@ import { inPieces } from '../in-pieces.ts'
 import { HANDLERS } from './index.ts'
 import { itemWriter } from './item-writer.ts'
 import { listBody } from './list-body.ts'
+import { sendPackedJson } from './packed.ts'
 import { queryCheck, withinLimit } from './query.ts'
 import { inWordsOf } from './remedy.ts'
 import type { Api } from './types.ts'
@@ -42,6 +43,7 @@ const register = (app: Api, context: Context, name: RouteName): void => {
     handler: async (request, reply) => {
       const answer = await withinCluster(context, request, await handler(context, request, reply))
       if (route.gives !== undefined) return reply
+      if (route.isPacked === true) return sendPackedJson(reply, answer as object)
       const shown = inWordsOf(request, withinLimit(request, answer))
       if (item === null || !Array.isArray(shown)) return reply.status(status).send(shown)
       const items = await inPieces<unknown, string>(shown, item)

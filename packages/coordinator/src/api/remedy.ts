@@ -12,6 +12,7 @@ const ROUTE_OF: readonly (readonly [command: string, route: RouteName])[] = [
   ['get snapshots', 'snapshot.list'],
   ['install-line', 'token.make'],
   ['logs', 'host.logs'],
+  ['open', 'session.link'],
   ['pause', 'run.pause'],
   ['plan', 'cluster.forecast'],
   ['restore', 'snapshot.restore'],
@@ -46,8 +47,12 @@ export const forApi = (advice: string, asked?: RouteName): string =>
     return `${run === undefined ? '' : run === 'Run ' ? 'Send ' : 'send '}\`${lineOf(route)}\``
   })
 
-/** The `drover` command has never sent a User-Agent; everything else that speaks HTTP does. */
-const isDrover = ({ headers }: FastifyRequest): boolean => headers['user-agent'] === undefined
+/**
+ * The `drover` command has never sent a User-Agent; everything else that speaks HTTP does. Who uses the web
+ * page has that command too.
+ */
+const isDrover = ({ headers }: FastifyRequest): boolean =>
+  headers['user-agent'] === undefined || headers['x-drover-key'] !== undefined
 
 /** What to do about an error, in the words of whoever asks. */
 export const remedyFor = (request: FastifyRequest, code: ErrorCode): string => {

@@ -8,8 +8,10 @@ import { principalOf } from './authorize.ts'
 import { endWithToken } from './end-with-token.ts'
 import { createFailureLimit } from './failure-limit.ts'
 import { API_LIMITS, type ApiLimits } from './limits.ts'
+import { isScraper } from './metrics.ts'
 import { RateError } from './rate-error.ts'
 import { useRates } from './rates.ts'
+import { isFromPage, signedIn } from './signed-in.ts'
 import type { Api } from './types.ts'
 import { refuseOutside } from './within.ts'
 
@@ -29,17 +31,20 @@ export const useRights = (app: Api, context: Context, limits: ApiLimits = API_LI
   const identify = identifier(context, limits)
   const spend = useRates(app, context, limits)
   const admit = admitter(context)
+  const whoAsks = ({ headers, ip, routeOptions }: FastifyRequest, right: Right): Promise<Principal> => {
+    if (right === 'ticket')
+      return identify(addressKey(ip), async () => bearerOf(context, headers.authorization))
+    // A session that has ended is no guess: it mustn't lock the drover command out at the same address.
+    if (isFromPage(headers)) return signedIn(context, headers, routeOptions.config.name ?? '')
+    return identify(addressKey(ip), () => principalOf(context.db, headers.authorization, context.wallTime()))
+  }
   app.addHook('onRequest', async (request, reply) => {
     const right = request.routeOptions.config.route?.right ?? 'admin'
     const address = addressKey(request.ip)
     request.principal = NOBODY
-    if (right === 'public' || request.is404) return spend(request, reply, `from ${address}`)
-    request.principal = await identify(
-      address,
-      right === 'ticket'
-        ? async () => bearerOf(context, request.headers.authorization)
-        : () => principalOf(context.db, request.headers.authorization, context.wallTime()),
-    )
+    if (right === 'public' || request.is404 || isScraper(context, request))
+      return spend(request, reply, `from ${address}`)
+    request.principal = await whoAsks(request, right)
     spend(request, reply, `as ${request.principal.name}`)
     if (right !== 'ticket') await admit(request, reply, right)
   })

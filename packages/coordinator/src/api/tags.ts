@@ -42,4 +42,9 @@ export const TAGS: { readonly [N in Noun]: Tag } = {
   event: COORDINATOR,
   finding: COORDINATOR,
   succession: COORDINATOR,
+  live: COORDINATOR,
+  audit: COORDINATOR,
+  metrics: COORDINATOR,
+  receiver: COORDINATOR,
+  session: ACCESS,
 }

@@ -58,7 +58,8 @@ const lineOf = ({ method, path, about }: Route, things: Things): string =>
   `${method} ${path
     .replace(/:(name|id)/, things[about ?? ''] ?? 'unknown')
     .replace(':snapshot', 'manual-1')
-    .replace(':sha256', 'a'.repeat(64))}`
+    .replace(':sha256', 'a'.repeat(64))
+    .replace(/remedies$/, 'remedies?codes=finding.drain-held')}`
 
 /** All that is stored, but for tokens that a test has made. */
 const stored = async (): Promise<unknown> => {

@@ -57,6 +57,13 @@ const placeIn = ({ params }: FastifyRequest): string | undefined => {
 
 const subjectOf = ({ routeOptions }: FastifyRequest): Subject => routeOptions.config.route?.about ?? 'site'
 
+/** The cluster that a request is about; null: none, or what it names isn't there. */
+export const clusterAsked = async (context: Context, request: FastifyRequest): Promise<string | null> => {
+  const [about, place] = [subjectOf(request), placeIn(request)]
+  if (about === 'caller' || about === 'site' || place === undefined) return request.principal.cluster
+  return (await NAMED[about](context, place))?.cluster ?? null
+}
+
 /**
  * Refuses a request about anything but the one cluster that its token is for. What is elsewhere and what is
  * nowhere get the same answer.

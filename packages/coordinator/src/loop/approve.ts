@@ -9,6 +9,7 @@ import { keptRun } from '../core/run/run.ts'
 import { newId } from '../new-id.ts'
 import type { Changes } from '../store/changes.ts'
 import type { ClusterRow } from '../store/clusters.ts'
+import { readNote } from '../store/forecast-notes.ts'
 import { type ForecastRow, readRunOfForecast, stepsIn } from '../store/forecasts.ts'
 import type { RequestRow } from '../store/requests.ts'
 import type { RunRow } from '../store/runs.ts'
@@ -32,7 +33,7 @@ export const approve = (
   context.turn(async () => {
     const { row, by } = about
     if (row.hash !== about.hash) throw new DroverError('forecast.hash', "the hash doesn't match this plan")
-    await refuseApproved(context, row.id)
+    await refuseDecided(context, row.id)
     const content = readContent(row)
     refuseFatal(content)
     refuseTaken(context, content)
@@ -44,6 +45,20 @@ export const approve = (
     forgetTrials(context.world.trials, run.cluster)
     context.wake(run.cluster)
     return run
+  })
+
+/** Throws a plan away, with what was asked for by it. */
+export const discard = (context: Context, row: ForecastRow, by: string): Promise<void> =>
+  context.turn(async () => {
+    await refuseDecided(context, row.id)
+    const { requests } = readContent(row)
+    const asked = openRequests(context.world, row.cluster).filter(({ id }) => requests.includes(id))
+    const isApproved = context.world.runs.get(row.cluster)?.endedAt === null
+    await commit(context, {
+      discards: [{ id: row.id, by }],
+      // an open run may be serving the same request
+      requests: isApproved ? [] : asked.map((request) => withdrawn(request, `${by} has discarded its plan`)),
+    })
   })
 
 type Approved = { readonly row: ForecastRow; readonly content: Forecast; readonly by: string }
@@ -106,10 +121,13 @@ const changesOf = async (context: Context, about: Approved): Promise<Approving> 
  * An approval is good once. It is looked up here, in turn: the row that the caller holds may be older than
  * another approval.
  */
-const refuseApproved = async ({ db }: Context, id: string): Promise<void> => {
+const refuseDecided = async ({ db }: Context, id: string): Promise<void> => {
   const run = await readRunOfForecast(db, id)
   if (run !== null)
     throw new DroverError('resource.conflict', `this plan has already been approved, as run ${run}`)
+  const { discardedBy } = await readNote(db, id)
+  if (discardedBy !== null)
+    throw new DroverError('resource.conflict', `${discardedBy} has discarded this plan`)
 }
 
 const refuseFatal = (content: Forecast): void => {

@@ -2,6 +2,7 @@ import {
   compareVersions,
   type Datastore,
   DroverError,
+  type ErrorCode,
   type HostId,
   isGoodSnapshot,
   type Snapshot,
@@ -116,30 +117,42 @@ export const chooseSnapshot = async (
   const what = onto === undefined ? 'snapshot' : 'copy of a snapshot'
   const missing = name === null ? `no good ${what}` : `no ${what} ${name}`
   if (found === undefined) throw new DroverError('snapshot.unknown', `cluster ${cluster.name} has ${missing}`)
-  refuseOther(context, cluster, found)
+  const refusal = refusalOf(context, cluster, found)
+  if (refusal !== null) throw new DroverError(refusal[0], `snapshot ${found.snapshot.name} ${refusal[1]}`)
   return found
 }
 
+/** A snapshot that a restore could be asked for; `isGood`: it would also take it unasked. */
+export type Judged = {
+  readonly snapshot: SnapshotFact
+  readonly isGood: boolean
+  readonly refused: string | null
+}
+
+/** Each snapshot of a cluster as a restore judges it, the newest first. */
+export const judgeSnapshots = (context: Context, cluster: ClusterRow): readonly Judged[] =>
+  choices(context, cluster).map((one) => {
+    const refused = refusalOf(context, cluster, one)?.[1] ?? null
+    return {
+      snapshot: one.snapshot,
+      refused,
+      isGood: refused === null && isGoodChoice(context, cluster, one),
+    }
+  })
+
 /** What the host would refuse is refused here. */
-const refuseOther = (context: Context, cluster: ClusterRow, { snapshot, seed }: Chosen): void => {
-  const { name, cluster: of, opens, token, version, datastore } = snapshot
-  if (of !== cluster.name)
-    throw new DroverError('snapshot.cluster', `snapshot ${name} belongs to cluster ${of}`)
+const refusalOf = (
+  context: Context,
+  cluster: ClusterRow,
+  { snapshot, seed }: Chosen,
+): readonly [ErrorCode, string] | null => {
+  const { cluster: of, opens, token, version, datastore } = snapshot
+  if (of !== cluster.name) return ['snapshot.cluster', `belongs to cluster ${of}`]
   const present = datastoreIn(context, cluster)
   if (datastore !== present)
-    throw new DroverError(
-      'snapshot.datastore',
-      `snapshot ${name} has ${datastore} data, but the cluster is on ${present}`,
-    )
-  if (!opens)
-    throw new DroverError(
-      'snapshot.token',
-      `snapshot ${name} needs token ${token}, but the cluster now has another one`,
-    )
+    return ['snapshot.datastore', `has ${datastore} data, but the cluster is on ${present}`]
+  if (!opens) return ['snapshot.token', `needs token ${token}, but the cluster now has another one`]
   const have = context.world.hosts.get(seed)?.facts?.value.facts.binary?.version
-  if (have === undefined || version === '' || compareVersions(version, have) <= 0) return
-  throw new DroverError(
-    'snapshot.version',
-    `snapshot ${name} was taken by k3s ${version}, but the server has ${have}`,
-  )
+  if (have === undefined || version === '' || compareVersions(version, have) <= 0) return null
+  return ['snapshot.version', `was taken by k3s ${version}, but the server has ${have}`]
 }

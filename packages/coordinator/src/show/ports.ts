@@ -7,6 +7,7 @@ import {
   type PortsShown,
   render,
   type Role,
+  type RouteAnswer,
   type Source,
   SOURCES,
 } from '@drover/protocol'
@@ -14,9 +15,10 @@ import type { Opening } from '../core/planner/firewall/cluster-ports.ts'
 import { hostOpenings, openingsOf } from '../core/planner/firewall/openings.ts'
 import { desiredFirewall, settledMembers } from '../core/planner/firewall/ruleset.ts'
 import type { ClusterRow } from '../store/clusters.ts'
+import type { HostRow } from '../store/hosts.ts'
 import { nameOf } from '../world/name-of.ts'
 import { ownOf } from '../world/view.ts'
-import type { World } from '../world/world.ts'
+import { clusterOf, type World } from '../world/world.ts'
 
 type Shown = PortsShown['openings'][number]
 
@@ -28,6 +30,16 @@ const isInForce = (world: World, cluster: ClusterRow, id: HostId): boolean => {
   const host = world.hosts.get(id)
   const active = host === undefined ? null : ownOf(host).own.firewall.active
   return active !== null && active.rules === desiredFirewall(cluster, id)?.rules
+}
+
+/** The rules that spec and members give a host, and whether it keeps them. */
+export const showRules = (world: World, { id, facts }: HostRow): RouteAnswer<'host.rules'> => {
+  const cluster = clusterOf(world, id)
+  return {
+    ruleset: (cluster && desiredFirewall(cluster, id)?.ruleset) ?? null,
+    inForce: cluster !== null && isInForce(world, cluster, id),
+    seenAt: facts?.seenAt ?? null,
+  }
 }
 
 const sameText = ({ from, proto, ports, why }: Opening): string => JSON.stringify([from, proto, ports, why])

@@ -41,6 +41,8 @@ export type Principal = {
   readonly cluster: string | null
   /** The token; null for whoever needs none. */
   readonly token: ApiTokenRow | null
+  /** Where it is the web page that asks, with the token of whoever opened it. */
+  readonly session?: Schema['session']
 }
 
 /**

@@ -6,6 +6,7 @@ import { type CopyPlace, deleteCopy, writeCopy } from './copies.ts'
 import type { Db } from './db.ts'
 import { appendEvent, type NewEvent } from './events.ts'
 import { insertFiring } from './firings.ts'
+import { type Discard, discardForecast } from './forecast-notes.ts'
 import { type Approval, approveForecast } from './forecasts.ts'
 import { type HostRow, writeHost } from './hosts.ts'
 import { type JoinTokenUse, spendJoinToken } from './join-tokens.ts'
@@ -22,6 +23,7 @@ export type Rows = {
   readonly tokenUses: JoinTokenUse
   /** Approvals of forecasts; where one was approved before nothing is changed. */
   readonly approvals: Approval
+  readonly discards: Discard
   readonly settings: Setting
   /** A secret that is there already stays. */
   readonly secrets: SecretRow
@@ -52,6 +54,7 @@ export type Changes = { readonly [N in keyof Rows]?: readonly Rows[N][] } & {
 const WRITERS: { readonly [N in keyof Rows]: (trx: Db, row: Rows[N]) => Promise<void> } = {
   tokenUses: spendJoinToken,
   approvals: approveForecast,
+  discards: discardForecast,
   settings: writeSetting,
   secrets: writeSecret,
   hosts: writeHost,

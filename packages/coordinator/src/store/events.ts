@@ -1,4 +1,5 @@
 import type { Event, Said, Time } from '@drover/protocol'
+import type { LogWanted } from './audit.ts'
 import { type Db, fromColumn } from './db.ts'
 
 /** What happened, before it has a number. */
@@ -53,3 +54,25 @@ export const lastEvent = async (db: Db): Promise<number> =>
       .select((by) => by.fn.max('seq').as('seq'))
       .executeTakeFirst()
   )?.seq ?? 0
+
+/** Events before a number, newest first; those of a cluster are also those of its `members`, by name. */
+export const readEventsBack = async (
+  db: Db,
+  { before, cluster, host, limit }: LogWanted,
+  members: readonly string[],
+): Promise<Event[]> => {
+  const rows = await db
+    .selectFrom('event')
+    .selectAll()
+    .where('seq', '<', before)
+    .$if(cluster !== null, (query) =>
+      query.where((by) =>
+        by.or([by('cluster', '=', cluster), by.and([by('cluster', 'is', null), by('host', 'in', members)])]),
+      ),
+    )
+    .$if(host !== null, (query) => query.where('host', '=', host))
+    .orderBy('seq', 'desc')
+    .limit(limit)
+    .execute()
+  return rows.map((row) => ({ ...row, said: fromColumn<Said>(row.said) }))
+}

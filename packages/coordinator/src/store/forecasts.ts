@@ -1,5 +1,6 @@
 import { gunzipSync, gzipSync } from 'node:zlib'
 import { DroverError, type Forecast } from '@drover/protocol'
+import { sql } from 'kysely'
 import type { Db } from './db.ts'
 import type { Schema } from './schema.ts'
 
@@ -8,6 +9,9 @@ export type ForecastRow = Schema['forecast']
 
 /** Forecasts say the same for each host: packed they take a fifth, and those of many hosts less. */
 const PACKED_FROM = 1_000
+
+/** The order in which they were made: two may have the same time, and a clock may be set back. */
+const MADE = sql`forecast.rowid`
 
 const pack = (row: ForecastRow): ForecastRow =>
   row.bytes.length < PACKED_FROM ? row : { ...row, bytes: gzipSync(row.bytes) }
@@ -46,7 +50,7 @@ export const readPendingForecasts = async (db: Db, only?: string): Promise<Reado
       const newest = by
         .selectFrom('forecast')
         .whereRef('forecast.cluster', '=', 'cluster.name')
-        .orderBy('created_at', 'desc')
+        .orderBy(MADE, 'desc')
         .limit(1)
       return [
         'name',
@@ -81,4 +85,28 @@ export const approveForecast = async (db: Db, approval: Approval): Promise<void>
     .executeTakeFirst()
   if (result.numUpdatedRows !== 1n)
     throw new DroverError('resource.conflict', 'this plan has already been approved')
+}
+
+/** Which plans: of one cluster or of all, only approved ones, only from before a time, how many. */
+export type ForecastsWanted = {
+  readonly cluster: string | null
+  readonly isApproved: boolean
+  readonly before?: number
+  readonly limit: number
+}
+
+/** Their ids, newest first; approved ones by the time of that. */
+export const readForecastIds = async (db: Db, wanted: ForecastsWanted): Promise<readonly string[]> => {
+  const { cluster, isApproved, before = Number.MAX_SAFE_INTEGER, limit } = wanted
+  const time = isApproved ? 'approved_at' : 'created_at'
+  const rows = await db
+    .selectFrom('forecast')
+    .select('id')
+    .where(time, '<', before)
+    .$if(cluster !== null, (query) => query.where('cluster', '=', cluster ?? ''))
+    .$if(isApproved, (query) => query.orderBy(time, 'desc'))
+    .orderBy(MADE, 'desc')
+    .limit(limit)
+    .execute()
+  return rows.map(({ id }) => id)
 }

@@ -1,4 +1,6 @@
+import { AUDIT_DAYS } from '@drover/protocol'
 import { type ExpressionBuilder, type ExpressionWrapper, sql, type SqlBool } from 'kysely'
+import { forgetAudit } from './audit.ts'
 import type { Db } from './db.ts'
 import type { Schema } from './schema.ts'
 
@@ -160,6 +162,7 @@ export const RETENTION: readonly Kept[] = [
     forget: forgetRequests,
   },
   { what: 'events', days: 365, stays: 'at most the newest 100,000', forget: forgetEvents },
+  { what: 'the audit log', days: AUDIT_DAYS, stays: 'the newest line from before', forget: forgetAudit },
   { what: 'answers to an Idempotency-Key', days: 1, stays: '–', forget: forgetReplays },
 ]
 

@@ -1,4 +1,4 @@
-import type { ApiRole, Request } from '@drover/protocol'
+import type { ApiRole, AuditEntry, Request } from '@drover/protocol'
 import type { Generated } from 'kysely'
 
 type Json = string
@@ -140,5 +140,19 @@ export type Schema = {
     run: string | null
     said: Json
   }
+  /** What is known of a plan beside its bytes: its spec as it was written, and who threw it away. */
+  forecast_note: { id: string; spec: Json | null; discarded_by: string | null }
+  /** Cookie and key are there as SHA-256. */
+  session: {
+    cookie: string
+    key: string
+    token_id: string
+    wall: 0 | 1
+    since: number
+    input_at: number
+    ends_at: number
+  }
+  audit: AuditEntry
+  receiver: { name: string; shown: Json; boxed: Buffer; notices: Json }
   idempotency: { key: string; principal: string; digest: string; status: number; body: string; at: number }
 }

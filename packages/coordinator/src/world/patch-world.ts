@@ -12,6 +12,7 @@ const stored = (): void => undefined
 const PATCHES: { readonly [N in keyof Rows]: (world: OpenWorld, row: Rows[N]) => void } = {
   tokenUses: stored,
   approvals: stored,
+  discards: stored,
   settings: stored,
   secrets: stored,
   fences: stored,
@@ -71,6 +72,7 @@ const opened = (world: World): OpenWorld => world as OpenWorld
  */
 export const patchWorld = (world: World, changes: Changes): void => {
   for (const noun of NOUNS) patch(opened(world), noun, changes[noun] ?? [])
+  world.known.patches += 1
 }
 
 /** Lets go of orders that nothing asks for any more; they stay stored. */

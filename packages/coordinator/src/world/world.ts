@@ -16,6 +16,7 @@ import type {
   Time,
 } from '@drover/protocol'
 import type { CopyRefusal, CopyTries, KnownCopy } from '../core/copies/choose-copies.ts'
+import type { PlanChange } from '../core/planner/outline.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow, StoredInventory } from '../store/hosts.ts'
 import type { Firing } from '../store/firing.ts'
@@ -101,6 +102,10 @@ export type World = {
 
 /** Answers to what is asked again and again; each is good for as long as what it was made of. */
 export type Known = {
+  /** How often the world has been patched: who shows it all the time looks again when this has changed. */
+  patches: number
+  /** What plans change, by their id. */
+  readonly changes: Map<string, PlanChange>
   /** The cluster that a host was found in last. */
   readonly clusterOf: Map<HostId, string>
   /** The members of settled choices, in the order of the hosts. */
@@ -152,6 +157,8 @@ export const emptyWorld = (): OpenWorld => ({
   disk: { isFull: false },
   plans: new Map(),
   known: {
+    patches: 0,
+    changes: new Map(),
     clusterOf: new Map(),
     members: new WeakMap(),
     approved: new Map(),

@@ -51,6 +51,18 @@ export const API_ERRORS = {
     remedy:
       'Ask an admin for a new token (`drover token create`), or run `drover-coordinator recover | drover login` as root on the coordinator.',
   },
+  'session.link': {
+    status: 410,
+    retryable: false,
+    cause: 'The link has already been used, or is more than a minute old.',
+    remedy: 'Run `drover open` again.',
+  },
+  'live.gone': {
+    status: 410,
+    retryable: false,
+    cause: 'The changes since your picture are no longer known.',
+    remedy: 'Get a new picture, and follow its changes.',
+  },
   'auth.forbidden': {
     status: 403,
     retryable: false,

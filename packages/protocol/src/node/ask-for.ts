@@ -11,6 +11,8 @@ export type Asking = {
   readonly headers: Readonly<Record<string, string>>
   readonly timeoutMs: number
   readonly signal: AbortSignal
+  /** Makes it a POST. */
+  readonly body?: string
 }
 
 /**
@@ -18,14 +20,15 @@ export type Asking = {
  * comes, redirects too. Certificates are checked as usual.
  */
 export const askFor = async (url: URL, asking: Asking): Promise<IncomingMessage> => {
-  const { timeoutMs, signal } = asking
+  const { timeoutMs, signal, body } = asking
+  const method = body === undefined ? 'GET' : 'POST'
   const { way, headers } = url.protocol === 'https:' ? await secureWay(url, asking) : plainWay(url, asking)
   return new Promise((resolve, reject) => {
     const begin = (way.protocol ?? url.protocol) === 'https:' ? httpsRequest : httpRequest
-    const sent = begin(url, { ...way, headers, timeout: timeoutMs, signal }, resolve)
+    const sent = begin(url, { ...way, method, headers, timeout: timeoutMs, signal }, resolve)
     sent.on('timeout', () => sent.destroy(new Error(`no data for ${String(timeoutMs / 1000)} s`)))
     sent.on('error', reject)
-    sent.end()
+    sent.end(body)
   })
 }
 

@@ -28,6 +28,11 @@ export const FindingSchema = z
   .strictObject({ level: z.enum(['fatal', 'asks', 'note']), said: SaidSchema, on: z.array(z.string()) })
   .meta({ id: 'Finding' })
 
+/** Query of GET …/remedies. */
+export const RemediesQuerySchema = z.strictObject({
+  codes: z.string().max(4_000).describe('with commas between them'),
+})
+
 const LineSchema = z.strictObject({
   kind: z.string(),
   host: z.string(),

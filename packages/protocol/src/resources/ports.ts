@@ -1,5 +1,5 @@
 import * as z from 'zod'
-import { SOURCES } from '../firewall/ruleset.ts'
+import { RulesetSchema, SOURCES } from '../firewall/ruleset.ts'
 import { ClusterNameSchema, TimeSchema } from '../ids.ts'
 
 const address = z.union([z.ipv4(), z.ipv6()])
@@ -45,3 +45,12 @@ export const PortsShownSchema = z
   .meta({ id: 'Ports' })
 /** See {@link PortsShownSchema}. */
 export type PortsShown = z.infer<typeof PortsShownSchema>
+
+/** The firewall rules that a host is to have, and whether it does. */
+export const HostRulesSchema = z
+  .strictObject({
+    ruleset: RulesetSchema.nullable().describe('null: its spec has no firewall'),
+    inForce: z.boolean(),
+    seenAt: TimeSchema.nullable().describe('when the host last reported its rules'),
+  })
+  .meta({ id: 'HostRules' })

@@ -35,3 +35,21 @@ export const snapshotOfRequest = (request: RequestId): string => `manual-${reque
 
 /** Answer of DELETE …/copy: the snapshot's name. */
 export const CopyDeletedSchema = z.strictObject({ deleted: z.string() })
+
+/** A snapshot of a cluster once, wherever it lies, and whether a restore would accept it. */
+export const RestorePointSchema = z
+  .strictObject({
+    name: SnapshotNameSchema,
+    at: TimeSchema,
+    askedBy: z.string().nullable().describe('null: a schedule or a run took it'),
+    hosts: z.array(z.string()),
+    copied: z.boolean(),
+    objects: z.int(),
+    bytes: z.int(),
+    version: z.string(),
+    degraded: z.boolean().describe('a restore only takes it by name'),
+    refused: z.string().nullable().describe("why a restore wouldn't accept it"),
+  })
+  .meta({ id: 'RestorePoint' })
+/** See {@link RestorePointSchema}. */
+export type RestorePoint = z.infer<typeof RestorePointSchema>

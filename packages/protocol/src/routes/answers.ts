@@ -113,6 +113,41 @@ export const ANSWERS: { readonly [K in RouteName]: Answers } = {
   },
   'succession.read': { good: 'The signed records, in base64url, the oldest first' },
   'installer.download': { good: 'The script', media: 'text/x-shellscript', errors: ['artifact.unknown'] },
+  'live.read': { good: 'The picture' },
+  'live.follow': {
+    good: 'The changes, each as `data: { after, seq, at, clusters?, hosts?, gone?: { clusters, hosts } }` with whole entries and the names of those that are gone; at most 4 a second, and one without any every 15 s',
+    media: 'text/event-stream',
+    errors: ['live.gone'],
+  },
+  'forecast.list': { good: 'The plans, newest first' },
+  'forecast.outline': { good: 'The plan without its steps' },
+  'forecast.spec': { good: 'The spec' },
+  'forecast.discard': { good: 'The plan, now discarded', errors: ['resource.conflict'] },
+  'cluster.spec': { good: 'The spec' },
+  'snapshot.points': { good: 'The snapshots, newest first' },
+  'host.rules': { good: 'The rules' },
+  'finding.remedies': {
+    good: 'A text for each code that has one; `{name}` stands for an argument of the finding',
+  },
+  'audit.log': { good: 'A page of the log' },
+  'audit.list': { good: 'The lines' },
+  'metrics.read': { good: "The metrics, in Prometheus's text format", media: 'text/plain' },
+  'receiver.list': { good: 'The receivers' },
+  'receiver.add': {
+    good: 'The receiver, with its secret, shown this once',
+    errors: ['resource.conflict', 'resource.unknown'],
+  },
+  'receiver.test': {
+    good: 'The receiver, with `failure` if the message did not arrive',
+    errors: ['resource.unknown'],
+  },
+  'receiver.remove': { good: 'The receiver that was removed', errors: ['resource.unknown'] },
+  'api.page': { good: 'The file', media: FILE, errors: ['resource.unknown'] },
+  'session.link': { good: 'The link, shown this once' },
+  'session.begin': { good: 'The session and its key; the cookie comes with it', errors: ['session.link'] },
+  'session.read': { good: 'The session', errors: ['resource.unknown'] },
+  'session.input': { good: 'The session', errors: ['resource.unknown'] },
+  'session.end': { good: 'The session, now ended', errors: ['resource.unknown'] },
 }
 
 /** Any request may meet these, whatever it asks for. */

@@ -2,7 +2,15 @@ import type { Right } from '../roles.ts'
 import type { Subject } from './subject.ts'
 
 /** What kind of asking a route is; each kind has a budget of its own. */
-export type RateClass = 'general' | 'download' | 'plan' | 'apply' | 'kubeconfig' | 'join-token' | 'copy'
+export type RateClass =
+  | 'general'
+  | 'download'
+  | 'plan'
+  | 'apply'
+  | 'kubeconfig'
+  | 'join-token'
+  | 'copy'
+  | 'sign-in'
 
 /** Who may ask: everybody, the host of an order, or a person with a token for what the route is about. */
 type Guard =
@@ -28,6 +36,8 @@ export type Route = Guard & {
   readonly takesSpec?: true
   /** The answer is no JSON: a file, or server-sent events that go on until their reader leaves. */
   readonly gives?: 'file' | 'events'
+  /** The answer is the same for many readers: it is compressed once for all who take gzip. */
+  readonly isPacked?: true
   /** The answer holds a secret: it is never stored for replay. */
   readonly answersSecret?: true
 }

@@ -10,6 +10,7 @@ import {
 import { ProbedSchema } from '../messages/probe.ts'
 import { AccessBodySchema, AccessSchema, LoginSchema } from '../resources/access.ts'
 import { ArtifactQuerySchema, ArtifactRemovedSchema, ArtifactSchema } from '../resources/artifact.ts'
+import { AuditEntrySchema, AuditQuerySchema, LogQuerySchema, LogSchema } from '../resources/audit.ts'
 import { CertificatesShownSchema } from '../resources/certificates.ts'
 import {
   AdoptionBodySchema,
@@ -31,13 +32,28 @@ import {
 import { EtcdShownSchema } from '../resources/etcd-shown.ts'
 import { EventQuerySchema, HealthSchema } from '../resources/event.ts'
 import { FiringShownSchema } from '../resources/firing.ts'
-import { FindingSchema, ForecastSchema } from '../resources/forecast.ts'
+import { FindingSchema, ForecastSchema, RemediesQuerySchema } from '../resources/forecast.ts'
 import { HostChecksQuerySchema, HostChecksSchema } from '../resources/host-checks.ts'
 import { HostSchema, ReplacementBodySchema, LogsQuerySchema, LogsSchema } from '../resources/host.ts'
 import { ListQuerySchema, RunsQuerySchema } from '../resources/list-query.ts'
-import { PortsQuerySchema, PortsShownSchema } from '../resources/ports.ts'
+import { LiveQuerySchema, LiveSchema } from '../resources/live.ts'
+import { OutlineSchema, OutlinesQuerySchema, SpecTextSchema } from '../resources/outline.ts'
+import { NewReceiverSchema, ReceiverBodySchema, ReceiverSchema } from '../resources/receiver.ts'
+import {
+  SessionLinkBodySchema,
+  SessionLinkSchema,
+  SessionSchema,
+  SignedInSchema,
+  SignInBodySchema,
+} from '../resources/session.ts'
+import { HostRulesSchema, PortsQuerySchema, PortsShownSchema } from '../resources/ports.ts'
 import { RetryQuerySchema, RunSchema } from '../resources/run.ts'
-import { CopyDeletedSchema, RestorationBodySchema, SnapshotShownSchema } from '../resources/snapshot.ts'
+import {
+  CopyDeletedSchema,
+  RestorationBodySchema,
+  RestorePointSchema,
+  SnapshotShownSchema,
+} from '../resources/snapshot.ts'
 import { NetworkCheckSchema } from '../resources/network-check.ts'
 import { TopologySchema } from '../resources/topology.ts'
 import {
@@ -171,6 +187,33 @@ export const SHAPES = {
   'event.follow': { query: EventQuerySchema },
   'succession.read': { answer: SuccessionSchema },
   'installer.download': {},
+  'live.read': { answer: LiveSchema },
+  'live.follow': { query: LiveQuerySchema },
+  'forecast.list': { query: OutlinesQuerySchema, answer: z.array(OutlineSchema) },
+  'forecast.outline': { params: { id: ForecastIdSchema }, answer: OutlineSchema },
+  'forecast.spec': { params: { id: ForecastIdSchema }, answer: SpecTextSchema },
+  'forecast.discard': { params: { id: ForecastIdSchema }, answer: OutlineSchema },
+  'cluster.spec': { params: { name: ClusterNameSchema }, answer: SpecTextSchema },
+  'snapshot.points': {
+    params: { name: ClusterNameSchema },
+    query: ListQuerySchema,
+    answer: z.array(RestorePointSchema),
+  },
+  'host.rules': { params: { name: NameSchema }, answer: HostRulesSchema },
+  'finding.remedies': { query: RemediesQuerySchema, answer: z.record(z.string(), z.string()) },
+  'audit.log': { query: LogQuerySchema, answer: LogSchema },
+  'audit.list': { query: AuditQuerySchema, answer: z.array(AuditEntrySchema) },
+  'metrics.read': {},
+  'receiver.list': { query: ListQuerySchema, answer: z.array(ReceiverSchema) },
+  'receiver.add': { body: ReceiverBodySchema, answer: NewReceiverSchema },
+  'receiver.test': { params: { name: NameSchema }, answer: ReceiverSchema },
+  'receiver.remove': { params: { name: NameSchema }, answer: ReceiverSchema },
+  'api.page': { params: { file: z.string().max(64) } },
+  'session.link': { body: SessionLinkBodySchema, answer: SessionLinkSchema },
+  'session.begin': { body: SignInBodySchema, answer: SignedInSchema },
+  'session.read': { answer: SessionSchema },
+  'session.input': { answer: SessionSchema },
+  'session.end': { answer: SessionSchema },
 } satisfies { readonly [K in RouteName]: Shape<K> }
 
 type Shapes<K extends RouteName> = (typeof SHAPES)[K]

@@ -1,4 +1,6 @@
 import { COORDINATOR_ROUTES } from './coordinator-routes.ts'
+import { OVERVIEW_ROUTES } from './overview-routes.ts'
+import { PAGE_ROUTES } from './page-routes.ts'
 import type { Route } from './route.ts'
 
 /** The routes of the API by name. This file needs no zod, so that a web page can have it. */
@@ -435,6 +437,8 @@ export const ROUTES = {
     gives: 'file',
   },
   ...COORDINATOR_ROUTES,
+  ...OVERVIEW_ROUTES,
+  ...PAGE_ROUTES,
 } as const satisfies Readonly<Record<string, Route>>
 
 /** The name of a route, such as `host.approve`. */

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
-import { type Said, say } from '../said.ts'
+import type { Said } from '../said.ts'
+import { say } from './render.ts'
 import { groupAlike, renderAlike } from './alike.ts'
 
 const host = (name: string, said: Said): { readonly said: Said; readonly on: readonly string[] } => ({

@@ -1,4 +1,5 @@
-import { type Said, say, render } from '../said.ts'
+import type { Said } from '../said.ts'
+import { say, render } from './render.ts'
 import { byName, shortNames } from './host-names.ts'
 import { SENTENCES } from './sentences.ts'
 

@@ -1,4 +1,5 @@
-import { fill, type Said } from '../said.ts'
+import type { Said } from '../said.ts'
+import { fill } from './render.ts'
 import { CHECKS, type CheckCode, type CheckText } from './check-sentences.ts'
 
 /** A check that a host doesn't pass, for people: what is so, why it matters, what fixes it. */

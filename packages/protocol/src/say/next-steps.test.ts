@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { say } from '../said.ts'
+import { say } from './render.ts'
 import { CHECKS } from './check-sentences.ts'
 import { NEXT_STEPS, nextStep } from './next-steps.ts'
 import { SENTENCES } from './sentences.ts'

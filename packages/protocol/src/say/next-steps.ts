@@ -1,5 +1,5 @@
 import type { Said, SaidCode } from '../said.ts'
-import { fill } from '../said.ts'
+import { fill } from './render.ts'
 import { rangesToSet } from '../net/usual-ranges.ts'
 import { CHECK_FIXES } from './check-sentences.ts'
 import { NETWORK_FIXES } from './network-sentences.ts'

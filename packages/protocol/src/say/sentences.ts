@@ -3,6 +3,7 @@ import { CHECK_SENTENCES } from './check-sentences.ts'
 import { LOG_SENTENCES } from './log-sentences.ts'
 import { NETWORK_SENTENCES } from './network-sentences.ts'
 import { NODE_SENTENCES } from './node-sentences.ts'
+import { OUTLINE_SENTENCES } from './outline-sentences.ts'
 import { PLAN_SENTENCES } from './plan-sentences.ts'
 import { PORT_SENTENCES } from './port-sentences.ts'
 import { RUN_SENTENCES } from './run-sentences.ts'
@@ -25,4 +26,5 @@ export const SENTENCES = {
   ...RUN_SENTENCES,
   ...SPEC_SENTENCES,
   ...LOG_SENTENCES,
+  ...OUTLINE_SENTENCES,
 } as const

@@ -1,6 +1,7 @@
 import type { ForecastShown } from '../resources/forecast.ts'
 import type { OrderShown, RunShown } from '../resources/run.ts'
-import { type Said, type SaidCode, say } from '../said.ts'
+import type { Said, SaidCode } from '../said.ts'
+import { say } from './render.ts'
 import type { Touch } from '../step.ts'
 import { type Alike, alikeKey, groupAlike, mergeSaid } from './alike.ts'
 import { byName, shortNames } from './host-names.ts'

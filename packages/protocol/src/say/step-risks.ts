@@ -1,4 +1,5 @@
-import { type Said, type SaidCode, say } from '../said.ts'
+import type { Said, SaidCode } from '../said.ts'
+import { say } from './render.ts'
 import { shortNames } from './host-names.ts'
 import type { StepLine } from './step-lines.ts'
 

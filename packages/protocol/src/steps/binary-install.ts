@@ -2,7 +2,7 @@ import * as z from 'zod'
 import { Sha256Schema } from '../ids.ts'
 import { K3S } from '../k3s/paths.ts'
 import { K3sVersionSchema } from '../k3s/version.ts'
-import { say } from '../said.ts'
+import { say } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
 const ImageSchema = z.strictObject({

@@ -3,7 +3,7 @@ import { NO_FIREWALL } from '../facts/firewall.ts'
 import { FIREWALL } from '../firewall/paths.ts'
 import { DigestsSchema } from '../firewall/ruleset.ts'
 import { Sha256Schema } from '../ids.ts'
-import { say } from '../said.ts'
+import { say } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
 /** Keeps the rules that are staged: for good, and back before k3s at every boot. */

@@ -5,7 +5,7 @@ import { EXAMPLE_RULESET } from '../firewall/example.ts'
 import { MEMBER_PARAMS, refOf } from '../firewall/members-ref.ts'
 import { DigestsSchema, rulesDigest } from '../firewall/ruleset.ts'
 import { Sha256Schema } from '../ids.ts'
-import { say } from '../said.ts'
+import { say } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
 /** Lets new members in and old ones out, element by element; the rules stay as they are. */

@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import { NO_FIREWALL } from '../facts/firewall.ts'
 import { FIREWALL } from '../firewall/paths.ts'
-import { say } from '../said.ts'
+import { say } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
 /** Takes the whole firewall off the host: no trace is left, every port is as open as it was without it. */

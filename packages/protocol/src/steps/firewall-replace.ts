@@ -2,7 +2,7 @@ import * as z from 'zod'
 import { NO_FIREWALL } from '../facts/firewall.ts'
 import { FRONT_END_NAMES } from '../firewall/front-ends.ts'
 import { FIREWALL } from '../firewall/paths.ts'
-import { say } from '../said.ts'
+import { say } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
 /** Turns ufw or firewalld off where Drover's rules are kept, or on again. */

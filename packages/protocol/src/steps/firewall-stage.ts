@@ -4,7 +4,7 @@ import { FIREWALL } from '../firewall/paths.ts'
 import { EXAMPLE_RULESET } from '../firewall/example.ts'
 import { MEMBER_PARAMS, toldRuleset } from '../firewall/members-ref.ts'
 import { DigestsSchema, rulesDigest, RulesSchema } from '../firewall/ruleset.ts'
-import { say } from '../said.ts'
+import { say } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
 /** Puts rules in force for a while: unless they are committed, the host goes back by itself. */

@@ -4,7 +4,7 @@ import { ClusterNameSchema, HostIdSchema, Sha256Schema } from '../ids.ts'
 import { K3sConfigSchema, renderConfig } from '../k3s/config.ts'
 import { DROVER, K3S, uninstallOf, unitFileOf } from '../k3s/paths.ts'
 import { K3sVersionSchema } from '../k3s/version.ts'
-import { say } from '../said.ts'
+import { say } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
 /** Takes over a k3s that runs: its settings go into Drover's files, and it goes on running. */

@@ -5,7 +5,7 @@ import { ClusterNameSchema, HostIdSchema, Sha256Schema } from '../ids.ts'
 import { type K3sConfig, K3sConfigSchema, renderConfig, restartText, startText } from '../k3s/config.ts'
 import { DROVER, K3S, uninstallOf, unitFileOf } from '../k3s/paths.ts'
 import { type Held, HeldSchema, isHeld } from '../rotation.ts'
-import { say } from '../said.ts'
+import { say } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
 const exampleClaim: Claim = {

@@ -3,7 +3,7 @@ import { ClusterNameSchema, RequestIdSchema } from '../ids.ts'
 import { DROVER, K3S, uninstallOf, unitFileOf } from '../k3s/paths.ts'
 import { NO_SYSCTLS } from '../k3s/kubelet-sysctls.ts'
 import { BARE_FACTS } from '../facts/index.ts'
-import { say } from '../said.ts'
+import { say } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
 /** Gives a k3s back: its settings go into k3s's own files, and nothing of Drover is left around it. */

@@ -2,7 +2,7 @@ import * as z from 'zod'
 import { ClusterNameSchema } from '../ids.ts'
 import { DROVER, K3S } from '../k3s/paths.ts'
 import { KEY_STAGES } from '../rotation.ts'
-import { say } from '../said.ts'
+import { say } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
 const SAID = { 'server-token': 'step.k3s.rotate.server-token', ca: 'step.k3s.rotate.ca' } as const

@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import { ClusterNameSchema, HostIdSchema } from '../ids.ts'
 import { DROVER, K3S } from '../k3s/paths.ts'
-import { say } from '../said.ts'
+import { say } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 import type { HostFacts } from '../view.ts'
 

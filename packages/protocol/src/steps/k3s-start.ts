@@ -2,7 +2,7 @@ import * as z from 'zod'
 import type { OwnFacts } from '../facts/index.ts'
 import { ClusterNameSchema, Sha256Schema } from '../ids.ts'
 import { unitOf } from '../k3s/paths.ts'
-import { say } from '../said.ts'
+import { say } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
 /** What of the params the unit is up with. */

@@ -2,7 +2,7 @@ import * as z from 'zod'
 import { ClusterNameSchema } from '../ids.ts'
 import { K3sConfigSchema, renderConfig } from '../k3s/config.ts'
 import { beforeEtcd, K3S } from '../k3s/paths.ts'
-import { say } from '../said.ts'
+import { say } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
 /**

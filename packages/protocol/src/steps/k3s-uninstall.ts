@@ -5,7 +5,7 @@ import { DROVER, K3S, uninstallOf, unitFileOf } from '../k3s/paths.ts'
 import { VIP } from '../k3s/vip.ts'
 import { ROUTE } from '../k3s/route.ts'
 import { BARE_FACTS } from '../facts/index.ts'
-import { say } from '../said.ts'
+import { say } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
 /** Takes k3s off the host and proves that nothing of it is left. */

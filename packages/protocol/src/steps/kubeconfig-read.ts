@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { RequestIdSchema } from '../ids.ts'
-import { say } from '../said.ts'
+import { say } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
 /** Reads the admin kubeconfig, rewrites its address and seals it to the key that the order names. */

@@ -2,7 +2,7 @@ import * as z from 'zod'
 import { ClusterNameSchema, NameSchema, Sha256Schema } from '../ids.ts'
 import { chartFile, STATIC_CHARTS } from '../k3s/charts.ts'
 import { EMPTY_MANIFEST, manifestPath } from '../k3s/manifest.ts'
-import { say } from '../said.ts'
+import { say } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 import { textDigest } from '../text/text-digest.ts'
 

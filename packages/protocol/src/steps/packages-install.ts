@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { PACKAGE_SETS, PackageSetSchema, packagesMark } from '../k3s/packages.ts'
-import { say } from '../said.ts'
+import { say } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
 /** Gives a host what an add-on needs of its distribution. */

@@ -1,6 +1,6 @@
 import * as z from 'zod'
 import { ClusterNameSchema } from '../ids.ts'
-import { say } from '../said.ts'
+import { say } from '../say/render.ts'
 import { SnapshotSchema } from '../snapshot.ts'
 import { defineStep } from '../step.ts'
 

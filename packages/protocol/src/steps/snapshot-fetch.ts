@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import { ClusterNameSchema, RequestIdSchema } from '../ids.ts'
 import { DROVER } from '../k3s/paths.ts'
-import { say } from '../said.ts'
+import { say } from '../say/render.ts'
 import { SnapshotSchema } from '../snapshot.ts'
 import { defineStep } from '../step.ts'
 

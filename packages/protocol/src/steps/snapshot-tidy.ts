@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import { ClusterNameSchema } from '../ids.ts'
 import { DROVER, K3S } from '../k3s/paths.ts'
-import { say } from '../said.ts'
+import { say } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
 /** Removes what Drover itself kept before and after a change, where it is old and newer ones are there. */

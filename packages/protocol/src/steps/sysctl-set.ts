@@ -7,7 +7,7 @@ import {
   SysctlValuesSchema,
 } from '../k3s/kubelet-sysctls.ts'
 import { DROVER } from '../k3s/paths.ts'
-import { say } from '../said.ts'
+import { say } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
 /** Sets the kernel values that the kubelet wants, now and at every boot. */

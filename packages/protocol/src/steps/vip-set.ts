@@ -3,7 +3,7 @@ import { ClusterNameSchema } from '../ids.ts'
 import { DROVER } from '../k3s/paths.ts'
 import { VIP, VipPartSchema, vipText } from '../k3s/vip.ts'
 import { BARE_FACTS } from '../facts/index.ts'
-import { say } from '../said.ts'
+import { say } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
 /** Gives a server its part in keeping the address that all servers share, or ends that. */

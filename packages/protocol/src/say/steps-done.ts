@@ -1,4 +1,4 @@
-import type { RunShown } from '@drover/protocol'
+import type { RunShown } from '../resources/run.ts'
 
 /** How many steps of a run are done. A kubeconfig that somebody asked for meanwhile is no step of it. */
 export const stepsDone = (run: RunShown): number =>

@@ -1,0 +1,177 @@
+import { get } from 'node:https'
+import { setTimeout as wait } from 'node:timers/promises'
+import { gzipSync } from 'node:zlib'
+import { pageFiles } from '../scripts/package/page-files.ts'
+import { tellFacts } from '../test/kit/coordinator/scripted-host.ts'
+import { signIn } from '../test/kit/coordinator/sign-in.ts'
+import { hasNoBrowser, inPage, openBrowser, sees } from '../test/kit/page/browser.ts'
+import { PageSite, specOf } from '../test/kit/page/page-site.ts'
+import { median, megabytes, type Row } from './row.ts'
+
+type Page = Awaited<ReturnType<PageSite['tab']>>
+
+const [HOSTS, PAGES, TIMES] = [1_000, 100, 7]
+/** A day of one change every ten seconds. */
+const CHANGES = 8_640
+
+const ms = (all: readonly number[]): string => `${median(all).toFixed(0)} ms`
+
+/** Notes when there first is a sentence. */
+const WATCH = `new MutationObserver(() => {
+  if (document.querySelector('h1')) requestAnimationFrame(() => { window.firstAt ??= performance.now() })
+}).observe(document, { subtree: true, childList: true, characterData: true })`
+
+const loads = async (
+  page: Page,
+  url: string,
+): Promise<{ readonly first: number[]; readonly script: number[] }> => {
+  const [first, script] = [[] as number[], [] as number[]]
+  for (let time = 0; time < TIMES; time += 1) {
+    await page.goto('about:blank')
+    await page.goto(url)
+    await page.waitForFunction('window.firstAt', { polling: 200 })
+    first.push(
+      await inPage<number>(page, "firstAt - performance.getEntriesByType('navigation')[0].responseEnd"),
+    )
+    script.push(((await page.metrics()).ScriptDuration ?? 0) * 1000)
+  }
+  return { first, script }
+}
+
+const firstSentence = async (page: Page, site: PageSite, of: string): Promise<readonly Row[]> => {
+  const { first } = await loads(page, site.url)
+  await page.emulateCPUThrottling(4)
+  const slowed = await loads(page, site.url)
+  await page.emulateCPUThrottling(null)
+  return [
+    {
+      name: `page: first sentence after the document, ${of}`,
+      value: `${ms(first)}; slowed 4 x, ${ms(slowed.first)}`,
+      limit: '<= 300 ms',
+    },
+    { name: `page: script until then, slowed 4 x, ${of}`, value: ms(slowed.script), limit: '<= 100 ms' },
+  ]
+}
+
+const changeToScreen = async (page: Page, site: PageSite, path: string): Promise<Row> => {
+  const [took, host] = [[] as number[], site.hosts[500]]
+  await page.goto(site.url + path)
+  for (let time = 0; host !== undefined && time < TIMES; time += 1) {
+    await wait(1_300)
+    const words = `stopped ${path.length}-${String(time)}`
+    Object.assign(host.facts.k3s ?? {}, { state: 'failed', lastFatal: words })
+    await inPage(
+      page,
+      `window.seen = new Promise((end) => new MutationObserver((all, self) => {
+      if (all.some(({ target }) => target.textContent.includes('${words}'))) requestAnimationFrame(() => (self.disconnect(), end(Date.now())))
+    }).observe(document.body, { subtree: true, childList: true, characterData: true })), 0`,
+    )
+    await tellFacts(site.coordinator, host, site.nodes)
+    const began = Date.now()
+    took.push((await inPage<number>(page, 'seen')) - began)
+  }
+  return { name: `page: a change among 1,000 hosts to ${path}`, value: ms(took), limit: '<= 100 ms' }
+}
+
+/** The changes come as those of another tab do. */
+const memoryAfterADay = async (page: Page, site: PageSite): Promise<Row> => {
+  await page.goto(site.url)
+  await sees(page, /./)
+  const { text } = await site.ask('GET /api/v1/live')
+  await inPage(
+    page,
+    `(async ({ seq, at, hosts }) => {
+    const channel = new BroadcastChannel('drover-live')
+    for (let n = 0; n < ${String(CHANGES)}; n += 1) {
+      const host = { ...hosts[n % hosts.length], freeMb: n, silentSince: n % 97 ? null : at }
+      channel.postMessage({ change: { after: seq + n, seq: seq + n + 1, at: at + n * 10000, hosts: [host] } })
+      await new Promise((next) => setTimeout(next))
+    }
+  })(${text})`,
+  )
+  await (await page.createCDPSession()).send('HeapProfiler.collectGarbage')
+  const { JSHeapUsedSize = 0, Nodes = 0 } = await page.metrics()
+  return {
+    name: 'page: memory after a day of changes',
+    value: `${megabytes(JSHeapUsedSize / 1e6)}, ${String(Nodes)} nodes`,
+    limit: '<= 50 MB',
+  }
+}
+
+/** The share of a core while each host reports every 30 s, and one changes every second. */
+const shareOfCore = async (site: PageSite): Promise<number> => {
+  const [before, began] = [process.cpuUsage(), performance.now()]
+  for (const [at, host] of site.hosts.entries()) {
+    if (at % 33 === 32) Object.assign(host.facts.k3s ?? {}, { state: 'failed', lastFatal: String(began) })
+    await tellFacts(site.coordinator, host, host.facts.k3s?.role === 'server' ? site.nodes : {})
+    await wait(began + at * 30 - performance.now())
+  }
+  const { user, system } = process.cpuUsage(before)
+  return (user + system) / 10 / (performance.now() - began)
+}
+
+const costOfPages = async (site: PageSite): Promise<Row> => {
+  const without = await shareOfCore(site)
+  const [token, { json }] = [await site.coordinator.token('viewer'), await site.ask('GET /api/v1/live')]
+  const streams = []
+  for (let count = 0; count < PAGES; count += 1) {
+    const { headers } = await signIn(site.coordinator, token)
+    const url = `${site.url}/api/v1/live/changes?after=${String(json['seq'])}`
+    streams.push(
+      get(url, { headers, rejectUnauthorized: false }, (answer) =>
+        answer.on('error', () => undefined).resume(),
+      ),
+    )
+  }
+  await wait(3_000)
+  const more = (await shareOfCore(site)) - without
+  for (const stream of streams) stream.destroy()
+  return {
+    name: 'page: 100 open pages, 1,000 hosts',
+    value: `${more.toFixed(1)} % of a core, beside ${without.toFixed(1)} % without`,
+    limit: '<= 5 %',
+  }
+}
+
+const bringUp = async (site: PageSite, hosts: number): Promise<void> => {
+  await site.enrol(hosts)
+  const agents = site.hosts.slice(3).map(({ name }) => name)
+  const spec = specOf('node-1', 'node-2', 'node-3')
+    .replace('node-4, node-5', agents.join())
+    .replace('/24', '/16')
+    .replace(/firewall:.*/s, '')
+  await (await site.plan(spec)).approve()
+  await site.until()
+}
+
+/** What the web page weighs, how soon it answers, and what it costs the coordinator. */
+export const measurePage = async (): Promise<readonly Row[]> => {
+  const bytes = [...(await pageFiles()).values()].reduce(
+    (sum, file) => sum + gzipSync(file, { level: 9 }).length,
+    0,
+  )
+  const rows: Row[] = [
+    { name: 'page: all its files, gzip -9', value: `${(bytes / 1000).toFixed(1)} kB`, limit: '<= 60 kB' },
+  ]
+  if (hasNoBrowser()) return rows
+  const [site, browser] = await Promise.all([PageSite.open(), openBrowser()])
+  try {
+    await bringUp(site, 5)
+    const page = await site.signIn(browser)
+    await page.evaluateOnNewDocument(WATCH)
+    rows.push(...(await firstSentence(page, site, '5 hosts')))
+    await page.goto('about:blank')
+    await bringUp(site, HOSTS)
+    rows.push(...(await firstSentence(page, site, '1,000 hosts')))
+    rows.push(
+      await changeToScreen(page, site, '/'),
+      await changeToScreen(page, site, '/hosts'),
+      await memoryAfterADay(page, site),
+    )
+    await page.close()
+    return [...rows, await costOfPages(site)]
+  } finally {
+    await browser.close()
+    await site.close()
+  }
+}

@@ -1,0 +1,62 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { auditDigest, type AuditEntry } from '@drover/protocol'
+import { createFakeIo, NOW } from '@drover/test/kit/cli/fake-io.ts'
+import { expect, it, onTestFinished } from 'vitest'
+import { runCli } from '../program.ts'
+
+const LINE = {
+  at: NOW,
+  who: 'ben',
+  token: 't',
+  via: 'api',
+  from: '10.0.0.2',
+  what: 'host.remove',
+  on: 'node-1',
+  cluster: null,
+  plan: null,
+  hash: null,
+  why: null,
+} as const
+
+const chain = (who = 'ben'): AuditEntry[] =>
+  [1, 2, 3, 4].reduce<AuditEntry[]>((all, seq) => {
+    const end =
+      seq % 2 === 0 ? ({ outcome: 'done', of: seq - 1 } as const) : ({ outcome: 'asked', of: null } as const)
+    const entry = { ...LINE, ...end, who, seq, before: all.at(-1)?.digest ?? '' }
+    return [...all, { ...entry, digest: auditDigest(entry) }]
+  }, [])
+const HEAD = ['--head', `4:${String(chain()[3]?.digest)}`]
+
+const run = async (lines: readonly AuditEntry[], ...args: readonly string[]): Promise<string> => {
+  const pages = [0, NOW - 7 * 86_400_000].map(
+    (since) => [`GET /api/v1/audit?since=${String(since)}`, lines] as const,
+  )
+  const io = createFakeIo({
+    answers: { ...Object.fromEntries(pages), [`GET /api/v1/audit?after=${String(lines.at(-1)?.seq)}`]: [] },
+  })
+  return `${String(await runCli(args, io))} ${io.said.out}${io.said.err}`
+}
+
+it.each<[AuditEntry[], RegExp]>([
+  [chain(), /^0 Lines 1 to 4 are whole/],
+  [chain().toSpliced(1, 1), /^3 .*line 1 is followed by line 3/],
+  [chain().map((line) => (line.seq === 2 ? { ...line, who: 'anna' } : line)), /^3 .*line 2 has been changed/],
+  [[...chain('anna').slice(0, 2), ...chain().slice(2)], /^3 .*line 2 isn't the one that line 3 followed/],
+  [chain().slice(2), /^3 .*the lines before 3 are missing/],
+  [chain().slice(0, 3), /^3 .*doesn't have the line of --head/],
+  [chain('anna'), /^3 .*doesn't have the line of --head/],
+])('verify: %#', async (lines, words) => expect(await run(lines, 'audit', 'verify', ...HEAD)).toMatch(words))
+
+it('verifies what it exports, wherever that begins', async () => {
+  const folder = mkdtempSync(`${tmpdir()}/drover-audit-`)
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  writeFileSync(`${folder}/log`, (await run(chain().slice(1), 'audit', 'export', '--since', '7d')).slice(2))
+  expect(await run([], 'audit', 'verify', `${folder}/log`)).toMatch(/^0 Lines 2 to 4 are whole/)
+})
+
+it('lists each request once, also one whose end is unknown', async () => {
+  expect(await run(chain().slice(0, 3), 'get', 'audit')).toMatch(
+    /OUTCOME\n.*ben .*removed the host node-1 +done\n.*no outcome yet\n$/,
+  )
+})

@@ -1,0 +1,21 @@
+import { Option } from 'commander'
+import type { CliCommand } from '../command.ts'
+import { jsonText } from '../render/machine.ts'
+
+/** `drover open [--wall]` */
+export const open: CliCommand = (program, io) => {
+  program
+    .command('open')
+    .description('print a link that signs a browser in to the web page, with the rights of your token')
+    .option('--wall', "for a wall display: read-only, and doesn't end for lack of input")
+    .addOption(new Option('-o, --output <form>', 'output format').choices(['text', 'json']).default('text'))
+    .action(async ({ wall = false, output }: { readonly wall?: boolean; readonly output: string }) => {
+      const link = await io.client().call('session.link', { body: { wall } })
+      const url = `${io.profile().url}/sign-in${new URL(link.url).hash}`
+      if (output === 'json') return io.out(jsonText({ ...link, url }))
+      io.out(`${url}\n`)
+      io.err(
+        `\nOpen this link within a minute; it works once. Your browser will warn of the coordinator's certificate:\naccept it only if its SHA-256 fingerprint is\n${link.fingerprint}\n`,
+      )
+    })
+}

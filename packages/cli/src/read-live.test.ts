@@ -1,0 +1,45 @@
+import { buildLive, liveServer } from '@drover/test/kit/builders/live.ts'
+import { createFakeIo } from '@drover/test/kit/cli/fake-io.ts'
+import { CLUSTER, IDS, RUN } from '@drover/test/kit/cli/fixtures.ts'
+import { PassThrough } from 'node:stream'
+import type { IncomingMessage } from 'node:http'
+import { setImmediate } from 'node:timers/promises'
+import { expect, it } from 'vitest'
+import { runCli } from './program.ts'
+
+const answers = {
+  'GET /api/v1/live': buildLive(),
+  'GET /api/v1/clusters/home': CLUSTER,
+  [`GET /api/v1/runs/${IDS.run}`]: RUN,
+}
+const WELL = 'All is well: home can lose 1 of its 3 servers.'
+
+it('status begins with the sentence, and has it in JSON', async () => {
+  const [text, json] = [createFakeIo({ answers }), createFakeIo({ answers })]
+  await runCli(['status', 'home'], text)
+  await runCli(['status', 'home', '-o', 'json'], json)
+  expect(text.said.out.split('\n')[0]).toBe(WELL)
+  expect(JSON.parse(json.said.out)).toMatchObject([{ ...CLUSTER, answer: { sentence: WELL, mark: 'well' } }])
+})
+
+it('a watch follows the changes, and reads details only after one', async () => {
+  const [io, stream] = [createFakeIo({ answers }), new PassThrough()]
+  const client = { ...io.client(), open: async () => stream as unknown as IncomingMessage }
+  let seconds = 0
+  const sleep = async (): Promise<void> => {
+    if ((seconds += 1) === 3)
+      stream.write(
+        `data: ${JSON.stringify({ after: 1, seq: 2, at: 0, hosts: [liveServer('s2', { k3s: 'failed' })] })}\n\n`,
+      )
+    if (seconds === 8) throw new Error('enough')
+    await setImmediate()
+  }
+  await expect(runCli(['status', 'home', '--watch'], { ...io, client: () => client, sleep })).rejects.toThrow(
+    'enough',
+  )
+  expect(io.said.out.match(/All is well|k3s isn't running on s2/g)).toEqual([
+    'All is well',
+    "k3s isn't running on s2",
+  ])
+  expect(io.sent.filter((line) => line.endsWith('/home'))).toHaveLength(3)
+})

@@ -1,0 +1,22 @@
+import type { Receiver } from '@drover/protocol'
+import { span } from '@drover/protocol/say'
+import type { Listing } from './output.ts'
+
+/** Where word goes, at a moment (ms). */
+export const receiverListing = (now: number): Listing<Receiver> => ({
+  name: ({ name }) => name,
+  none: 'No receivers. Add one with: drover notify add NAME --to URL',
+  columns: [
+    ['NAME', ({ name }) => name],
+    ['FORM', ({ form }) => form],
+    ['AT', ({ at }) => at],
+    ['CLUSTER', ({ cluster }) => cluster ?? 'all'],
+    ['QUIET', ({ quiet, timeZone }) => (quiet === null ? '-' : `${quiet} ${timeZone}`)],
+    [
+      'LAST MESSAGE',
+      ({ sentAt, failure }) =>
+        failure === null ? (sentAt === null ? '-' : `${span(now - sentAt)} ago`) : `FAILED: ${failure}`,
+    ],
+  ],
+  wide: [],
+})

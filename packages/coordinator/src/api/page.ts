@@ -1,0 +1,41 @@
+import type { FastifyReply, FastifyRequest } from 'fastify'
+import { DroverError } from '@drover/protocol'
+import type { Assets } from '../assets.ts'
+import { sendPacked } from './packed.ts'
+
+const HEADERS = {
+  'content-security-policy':
+    "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; trusted-types 'none'",
+  'x-content-type-options': 'nosniff',
+  'referrer-policy': 'no-referrer',
+  'cross-origin-opener-policy': 'same-origin',
+  'cross-origin-resource-policy': 'same-origin',
+} as const
+
+const TYPES: Readonly<Record<string, string>> = {
+  html: 'text/html; charset=utf-8',
+  js: 'text/javascript; charset=utf-8',
+  css: 'text/css; charset=utf-8',
+  svg: 'image/svg+xml',
+}
+
+/** True where a browser opens an address of the web page: all of them get the same document. */
+export const isForScreen = ({ method, url, headers }: FastifyRequest): boolean =>
+  method === 'GET' &&
+  headers.accept?.includes('text/html') === true &&
+  /^\/(?:[ch]\/[^?]*|hosts|log|add|new|sign-in)?(?:\?|$)/.test(url)
+
+/** Sends a file of the web page; all but the document have their hash in their name. */
+export const sendPageFile = ({ page }: Assets, reply: FastifyReply, name = 'index.html'): FastifyReply => {
+  const bytes = page.get(name)
+  if (bytes === undefined)
+    throw new DroverError(
+      'resource.unknown',
+      page.size === 0
+        ? 'this coordinator has no web page: start it from its archive'
+        : 'there is no such file',
+    )
+  const cache = name === 'index.html' ? 'no-cache' : 'max-age=31536000, immutable'
+  const type = TYPES[name.slice(name.lastIndexOf('.') + 1)] ?? 'application/octet-stream'
+  return sendPacked(reply.headers({ ...HEADERS, 'cache-control': cache }).type(type), bytes)
+}

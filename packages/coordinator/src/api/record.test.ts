@@ -1,0 +1,78 @@
+import { AuditEntrySchema, findBreak, SHAPES } from '@drover/protocol'
+import { call } from '@drover/test/kit/coordinator/call.ts'
+import { signIn } from '@drover/test/kit/coordinator/sign-in.ts'
+import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
+import { sql } from 'kysely'
+import { expect, it } from 'vitest'
+import { forgetAudit } from '../store/audit.ts'
+
+const world = useSite()
+const get = async (path: string, token = world.admin): Promise<unknown> =>
+  (await call(world.coordinator, `GET /api/v1/${path}`, { token })).json
+const lines = async () => AuditEntrySchema.array().parse(await get('audit'))
+
+it('writes who asks before it is done, then how it ended, in one chain', async () => {
+  const plan = await world.forecast()
+  const { id, hash } = plan.json
+  const approve = `POST /api/v1/forecasts/${String(id)}/approve` as const
+  await call(world.coordinator, approve, { token: await world.coordinator.token('viewer'), body: { hash } })
+  const page = await signIn(world.coordinator, world.admin)
+  const once = { headers: { ...page.headers, 'idempotency-key': 'the-same-key' }, body: { hash } }
+  await call(world.coordinator, approve, once)
+  await call(world.coordinator, approve, once)
+  const all = await lines()
+  expect(all.map(({ who, via, what, outcome, of }) => [who, via, what, outcome, of].join(' '))).toEqual([
+    'admin-person api cluster.forecast asked ',
+    'admin-person api cluster.forecast done 1',
+    'viewer-person api forecast.approve refused ',
+    'admin-person api session.link asked ',
+    'admin-person api session.link done 4',
+    'admin-person page session.begin done ',
+    'admin-person page forecast.approve asked ',
+    'admin-person page forecast.approve done 7',
+  ])
+  for (const at of [1, 2, 6])
+    expect(all[at]).toMatchObject({ plan: id, hash, cluster: 'home', from: '127.0.0.1' })
+  expect(all.map((line, at) => findBreak(all[at - 1] ?? null, line)).filter(Boolean)).toEqual([])
+})
+
+it("doesn't do what it can't write down", async () => {
+  const plan = await world.forecast()
+  await sql`create trigger no before insert on audit begin select raise(abort, 'no'); end`.execute(
+    world.coordinator.context.db,
+  )
+  expect([(await world.approve(plan)).status, world.coordinator.context.world.runs.size]).toEqual([500, 0])
+})
+
+it('keeps the last line from before the time that it lets go of', async () => {
+  const { context, clock } = world.coordinator
+  await world.forecast()
+  clock.advance(1_000)
+  await world.forecast()
+  await forgetAudit(context.db, clock.now(), 100)
+  expect((await lines()).map(({ seq }) => seq)).toEqual([2, 3, 4])
+})
+
+it('reads back with the events, page by page, each line once; for one cluster only its own', async () => {
+  await world.begin()
+  await world.until('done')
+  for (let time = 0; time < 110; time += 1)
+    await call(world.coordinator, 'DELETE /api/v1/hosts/nobody', { token: world.admin })
+  const read = async (query: string, token?: string) =>
+    SHAPES['audit.log'].answer.parse(await get(`log${query}`, token))
+  const first = await read('')
+  const second = await read(`?before=${String(first.earlier)}`)
+  const all = [...first.entries, ...second.entries]
+  expect([first.entries.length, second.earlier, new Set(all.map(({ id }) => id)).size]).toEqual([
+    100,
+    null,
+    all.length,
+  ])
+  expect(all.filter(({ refused }) => refused?.includes('nobody'))).toHaveLength(110)
+  expect(all.filter(({ text }) => text.includes(' enrolled '))).toHaveLength(2)
+  const own = await read('?by=people', await world.coordinator.token('viewer', { cluster: 'home' }))
+  expect(own.entries.map(({ text }) => text.replace(/fc-\w+/, 'P'))).toEqual([
+    'approved plan P',
+    'planned a spec for home',
+  ])
+})

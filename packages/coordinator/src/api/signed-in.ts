@@ -1,0 +1,67 @@
+import { createHash } from 'node:crypto'
+import type { IncomingHttpHeaders } from 'node:http'
+import { DroverError, type Time } from '@drover/protocol'
+import { isForPage } from '@drover/protocol/routes'
+import type { Context } from '../context.ts'
+import { type Principal, readApiToken } from '../store/api-tokens.ts'
+import { readSession, type SessionRow } from '../store/sessions.ts'
+
+/** The name of the cookie; its prefix has browsers keep it to this host, and to HTTPS. */
+export const COOKIE = '__Host-drover'
+const IDLE_MS = 30 * 60_000
+
+/** What is stored of a cookie, a key or a link. */
+export const digestOf = (secret: string): string => createHash('sha256').update(secret).digest('hex')
+
+/** When a session ends unless somebody uses the page; null: never for that. */
+export const idleAt = ({ wall, input_at }: SessionRow): Time | null =>
+  wall === 1 ? null : input_at + IDLE_MS
+
+/** Whom a session speaks for; null where it has ended, or its token has. */
+export const principalIn = async (
+  { db, wallTime }: Context,
+  session: SessionRow | null,
+): Promise<Principal | null> => {
+  const token = session === null ? null : await readApiToken(db, session.token_id)
+  if (session === null || token === null || token.revoked_at !== null) return null
+  if (Math.min(token.expires_at, session.ends_at, idleAt(session) ?? Infinity) <= wallTime()) return null
+  return {
+    name: token.owner,
+    role: session.wall === 1 ? 'viewer' : token.role,
+    cluster: token.cluster,
+    token,
+    session,
+  }
+}
+
+/** False once the session that somebody came with has ended. */
+export const isStillSignedIn = async (context: Context, { session }: Principal): Promise<boolean> =>
+  session === undefined ||
+  (await principalIn(context, await readSession(context.db, session.cookie))) !== null
+
+/** True for a request that means to come from the web page. */
+export const isFromPage = (headers: IncomingHttpHeaders): boolean =>
+  headers['x-drover-key'] !== undefined && headers.authorization === undefined
+
+/**
+ * Who uses the web page. Cookies ignore ports, so other services of the host get this one too: it is worth
+ * nothing without the key, which only the page's own origin can read.
+ */
+export const signedIn = async (
+  context: Context,
+  headers: IncomingHttpHeaders,
+  route: string,
+): Promise<Principal> => {
+  if (headers['sec-fetch-site'] !== 'same-origin')
+    throw new DroverError('auth.forbidden', "a session only works from the coordinator's own page")
+  const cookie = new RegExp(`(?:^|; *)${COOKIE}=([\\w-]+)`).exec(headers.cookie ?? '')?.[1] ?? ''
+  const session = await readSession(context.db, digestOf(cookie))
+  const principal = await principalIn(
+    context,
+    session?.key === digestOf(String(headers['x-drover-key'])) ? session : null,
+  )
+  if (principal === null) throw new DroverError('auth.missing', 'your session has ended: run drover open')
+  if (!isForPage(route))
+    throw new DroverError('auth.forbidden', "the web page can't do this: use the drover command")
+  return principal
+}

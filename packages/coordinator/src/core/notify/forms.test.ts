@@ -1,0 +1,31 @@
+import { expect, it } from 'vitest'
+import { FORMS, type Message } from './forms.ts'
+
+const MESSAGE: Message = {
+  type: 'begun',
+  cause: 'c',
+  at: 0,
+  url: 'https://d/',
+  kind: 'failed',
+  mark: 'lost',
+  cluster: 'home',
+  sentence: 'ü <!channel>\r\nBcc: x',
+  lines: ['@everyone'],
+}
+
+it("keeps what a host says from mentioning anybody, and out of a mail's headers", () => {
+  expect(FORMS.slack(MESSAGE).body).toBe(
+    String.raw`{"text":"ü &lt;!channel&gt; Bcc: x\n@everyone\nhttps://d/"}`,
+  )
+  expect(JSON.parse(FORMS.discord(MESSAGE).body)).toMatchObject({ allowed_mentions: { parse: [] } })
+  expect(FORMS.email(MESSAGE).headers['subject']).toBe('[Drover] ? <!channel> Bcc: x')
+})
+
+it('rings for what is lost, and not for its end', () => {
+  const over = FORMS.ntfy({ ...MESSAGE, type: 'over', sentence: 'x' })
+  expect([FORMS.ntfy(MESSAGE).headers['priority'], over.headers['priority'], over.body]).toEqual([
+    'high',
+    'default',
+    'Over: x\nhttps://d/',
+  ])
+})

@@ -1,0 +1,48 @@
+import { type ClusterSpec, render, type Request } from '@drover/protocol'
+import { buildHost } from '@drover/test/kit/builders/host.ts'
+import { buildInput } from '@drover/test/kit/builders/plan-input.ts'
+import { buildSpec } from '@drover/test/kit/builders/spec.ts'
+import { expect, it } from 'vitest'
+import { forecast } from '../loop/forecast.ts'
+import { outline } from './outline.ts'
+
+const hosts = ['one', 'two', 'three'].map((name, at) => buildHost({ name, ip: `10.0.0.1${String(at)}` }))
+const planOf = (spec: ClusterSpec) => {
+  const { input, ...chosen } = buildInput({ hosts, spec })
+  return forecast(input, chosen)
+}
+const ONE = buildSpec({ agents: { names: ['two'] } })
+const does = (spec: ClusterSpec, before: ClusterSpec | null, requests: readonly object[] = []): string =>
+  outline({
+    plan: planOf(spec),
+    found: before && planOf(before),
+    requests: requests as Request[],
+    nameOf: String,
+  })
+    .does.map(render)
+    .join('; ')
+
+it.each<[ClusterSpec, ClusterSpec | null, string]>([
+  [ONE, null, 'creates home with 1 server and 1 agent'],
+  [
+    buildSpec({ servers: { names: ['one', 'two', 'three'] } }),
+    ONE,
+    'adds 2 servers; removes 1 agent; moves the data to etcd',
+  ],
+  [
+    { ...ONE, k3s: { ...ONE.k3s, version: 'v1.36.3+k3s1' }, snapshots: false },
+    ONE,
+    'takes k3s from v1.36.2+k3s1 to v1.36.3+k3s1; changes snapshots',
+  ],
+  [ONE, ONE, 'makes the hosts match the spec'],
+])('says what a spec changes: %#', (spec, before, words) => expect(does(spec, before)).toBe(words))
+
+it.each([
+  ['delete-cluster', {}, 'deletes home with all its data'],
+  ['delete-cluster', { release: true }, 'lets go of home, whose k3s keeps running'],
+  ['restore', { snapshot: 's' }, 'restores home from snapshot s'],
+  ['delete-snapshot', { snapshot: 's' }, 'deletes snapshot s'],
+  ['rotate', { what: 'ca' }, 'replaces the certificate authority'],
+])('says what was asked for: %s %j', (kind, params, words) =>
+  expect(does(ONE, ONE, [{ kind, params }])).toBe(words),
+)

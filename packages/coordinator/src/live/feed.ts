@@ -1,0 +1,104 @@
+import type { Live, LiveChange } from '@drover/protocol'
+import type { Context } from '../context.ts'
+import { onceFor } from '../once-for.ts'
+import { createTurn } from '../turn.ts'
+import { differ, leftIn } from './differ.ts'
+import { createLook, type Looked } from './look.ts'
+
+/** Gets each change, with the picture that it leads to. */
+export type Follower = (change: LiveChange, live: Live) => void
+
+/** The live picture: it is only made while somebody asks for it, and once for all who do. */
+export type Feed = {
+  /** As it is now; the same object for as long as nothing changes, but for a second at most. */
+  readonly picture: () => Promise<Live>
+  /**
+   * The changes since a picture; null where they are no longer known, or where a host has left the cluster
+   * `within` meanwhile: whose a host was can't be told from a change.
+   */
+  readonly since: (seq: number, within: string | null) => readonly LiveChange[] | null
+  /** Calls back until the returned function is called. */
+  readonly follow: (follower: Follower) => () => void
+}
+
+/** In ms: between two looks whether the world has changed, between two changes, between two whole looks. */
+const EVERY = { tick: 25, change: 250, whole: 1_000 } as const
+/** So many changes are kept for readers whose connection was cut. */
+const KEPT = 64
+/** Each start of the coordinator has numbers of its own. */
+const OF_AN_EPOCH = 1e9
+
+const createPicture = (
+  context: Context,
+  tell: (change: LiveChange, live: Live, left: ReadonlySet<string>) => void,
+) => {
+  const [look, turn, { version, startedAt }] = [createLook(context), createTurn(), context]
+  let last: Looked = { clusters: [], hosts: [] }
+  let live: Live = { seq: context.epoch * OF_AN_EPOCH, at: 0, startedAt, version, clusters: [], hosts: [] }
+  const renew = (isWhole: boolean): Promise<Live> =>
+    turn(async () => {
+      const looked = await look(isWhole)
+      const [found, at, after] = [differ(last, looked), context.now(), live.seq]
+      const left = found === null ? new Set<string>() : leftIn(last, found)
+      last = looked
+      if (found === null && at - live.at < EVERY.whole) return live
+      live = {
+        ...live,
+        seq: after + (found === null ? 0 : 1),
+        at,
+        clusters: [...looked.clusters],
+        hosts: [...looked.hosts],
+      }
+      if (found !== null) tell({ after, seq: live.seq, at, ...found }, live, left)
+      return live
+    })
+  return { renew, seq: () => live.seq }
+}
+
+/** Looks whenever the world has changed, and at everything each second; returns how to stop. */
+const keepLooking = (context: Context, renew: (isWhole: boolean) => Promise<Live>): (() => void) => {
+  const seen = { patches: -1, wholeAt: 0, seq: 0, restUntil: 0 }
+  const stopListening = context.listen(() => (seen.wholeAt = 0))
+  const tick = async (): Promise<void> => {
+    const [now, { patches }] = [performance.now(), context.world.known]
+    const isWhole = now - seen.wholeAt >= EVERY.whole
+    if (now < seen.restUntil || (!isWhole && patches === seen.patches)) return
+    Object.assign(seen, { patches, restUntil: Infinity }, isWhole ? { wholeAt: now } : {})
+    const { seq } = await renew(isWhole).finally(() => (seen.restUntil = 0))
+    Object.assign(seen, { seq, restUntil: seq === seen.seq ? 0 : now + EVERY.change })
+  }
+  const failed = (error: unknown): void => context.log.error({ error }, "the live picture can't be made")
+  const timer = setInterval(() => void tick().catch(failed), EVERY.tick).unref()
+  return () => {
+    clearInterval(timer)
+    stopListening()
+  }
+}
+
+/** The feed of a coordinator. */
+export const feedOf = onceFor((context: Context): Feed => {
+  const followers = new Set<Follower>()
+  const changes: { readonly change: LiveChange; readonly left: ReadonlySet<string> }[] = []
+  const { renew, seq } = createPicture(context, (change, live, left) => {
+    if (changes.push({ change, left }) > KEPT) changes.shift()
+    for (const follower of followers) follower(change, live)
+  })
+  let stop = (): void => undefined
+  return {
+    picture: () => renew(true),
+    since: (after, within) => {
+      const from = changes.findIndex(({ change }) => change.after === after)
+      if (from === -1) return after === seq() ? [] : null
+      const missed = changes.slice(from)
+      return missed.some(({ left }) => within !== null && left.has(within))
+        ? null
+        : missed.map(({ change }) => change)
+    },
+    follow: (follower) => {
+      if (followers.add(follower).size === 1) stop = keepLooking(context, renew)
+      return () => {
+        if (followers.delete(follower) && followers.size === 0) stop()
+      }
+    },
+  }
+})

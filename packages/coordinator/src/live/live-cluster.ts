@@ -1,0 +1,58 @@
+import { type LiveCluster, parseCron, plannedAfter, wallClockOf } from '@drover/protocol'
+import type { Context } from '../context.ts'
+import { datastoreIn, judgeSnapshots } from '../loop/choose-snapshot.ts'
+import { onceFor } from '../once-for.ts'
+import { changeOf } from '../show/outline.ts'
+import type { ClusterRow } from '../store/clusters.ts'
+import { readForecast } from '../store/forecasts.ts'
+import type { RunRow } from '../store/runs.ts'
+import { type Seen, votesOf } from './live-members.ts'
+
+const snapshotDueAt = onceFor(({ spec: { snapshots }, createdAt }: ClusterRow): number | null => {
+  if (snapshots === false) return null
+  const [cron, clock] = [parseCron(snapshots.schedule), wallClockOf(snapshots.timeZone)]
+  return cron === null || clock === null ? null : plannedAfter(cron, clock, createdAt)
+})
+
+const liveRun = (run: RunRow | undefined): LiveCluster['run'] => {
+  if (run === undefined || (run.endedAt !== null && run.state.kind !== 'failed')) return null
+  const { id, forecast, state, startedAt, planned = 0 } = run
+  const done = Object.values(run.attempts).reduce((sum, attempts) => sum + attempts.done, 0)
+  return {
+    id,
+    forecast,
+    state: state.kind,
+    said: 'said' in state ? state.said : null,
+    done,
+    planned,
+    startedAt,
+  }
+}
+
+/** A plan that is waiting, by its id; null for one that can't be approved. */
+export const livePlan = async (context: Context, forecast: string): Promise<LiveCluster['pending']> => {
+  const row = await readForecast(context.db, forecast)
+  if (row === null) return null
+  const { does, isFatal } = await changeOf(context, row)
+  return isFatal ? null : { forecast, does, since: row.created_at }
+}
+
+/** A cluster in the live picture. */
+export const liveCluster = (context: Context, seen: Seen, pending: LiveCluster['pending']): LiveCluster => {
+  const { row, shown } = seen
+  return {
+    name: row.name,
+    datastore: datastoreIn(context, row),
+    createdAt: row.createdAt,
+    votes: votesOf(seen),
+    restorePoint: judgeSnapshots(context, row).find(({ isGood }) => isGood)?.snapshot.at ?? null,
+    snapshotDueAt: snapshotDueAt(row),
+    nextSnapshots: shown.schedules.flatMap(({ host, name, nextAt, offsetS }) =>
+      name === 'snapshot' && nextAt !== null ? [{ host, at: nextAt + offsetS * 1000 }] : [],
+    ),
+    run: liveRun(context.world.runs.get(row.name)),
+    pending,
+    waits: shown.waits,
+    findings: shown.findings,
+  }
+}

@@ -1,0 +1,73 @@
+import type { Inventory, LiveHost } from '@drover/protocol'
+import { onceFor } from '../once-for.ts'
+import type { HostRow } from '../store/hosts.ts'
+import type { World } from '../world/world.ts'
+
+/** What only its cluster knows of a host. */
+export type Part = Pick<LiveHost, 'cluster' | 'role' | 'member' | 'leads' | 'others' | 'does'> & {
+  readonly ip?: string
+}
+
+const FREE: Part = {
+  cluster: null,
+  role: null,
+  member: null,
+  leads: false,
+  others: { node: null, reached: null },
+  does: null,
+}
+
+const hardwareOf = ({ hardware }: Inventory) =>
+  hardware === undefined
+    ? { cpus: 0, memoryMb: 0, os: '', kernel: '', arch: '' }
+    : {
+        cpus: hardware.cpu.cores,
+        memoryMb: hardware.memoryMb,
+        os: `${hardware.os.distro} ${hardware.os.release}`,
+        kernel: hardware.os.kernel,
+        arch: hardware.os.arch,
+      }
+
+const machineOf = onceFor((inventory: Inventory) => {
+  const { via = null, source = null } = inventory.network?.defaultRoute ?? {}
+  const { freeMb = 0, fsyncP99Us = null } = inventory.state?.data ?? {}
+  return { ...hardwareOf(inventory), via, ip: source ?? '', freeMb, fsyncUs: fsyncP99Us }
+})
+
+const k3sOf = ({ facts }: HostRow): Pick<LiveHost, 'k3s' | 'fatal' | 'version'> => {
+  if (facts === null) return { k3s: null, fatal: null, version: null }
+  const { k3s, binary } = facts.value.facts
+  const version = k3s?.runs ?? binary?.version ?? null
+  return {
+    k3s: k3s && k3s.state,
+    fatal: k3s === null || k3s.state === 'active' ? null : k3s.lastFatal,
+    version,
+  }
+}
+
+/** Each heartbeat measures it anew: what is below this many ms would be a change each time. */
+const CLOCK = { least: 500, step: 100 } as const
+
+const clockOf = (ms: number | null): number | null => {
+  if (ms === null) return null
+  return Math.abs(ms) < CLOCK.least ? 0 : Math.round(ms / CLOCK.step) * CLOCK.step
+}
+
+/** A host in the live picture. It has no ages: it stays the same for as long as the host does. */
+export const liveHost = ({ live }: World, row: HostRow, part: Part = FREE): LiveHost => {
+  const { online = false, clockOffsetMs = null } = live.get(row.id) ?? {}
+  return {
+    name: row.name,
+    state: row.state,
+    enrolledAt: row.enrolledAt,
+    silentSince: online ? null : (row.lastSeen ?? row.enrolledAt),
+    findings: [...row.findings],
+    from: row.address,
+    site: row.labels['site'] ?? null,
+    agent: row.agentVersion,
+    clockMs: clockOf(clockOffsetMs),
+    ...k3sOf(row),
+    ...machineOf(row.inventory.sections),
+    ...part,
+  }
+}

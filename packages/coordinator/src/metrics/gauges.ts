@@ -1,0 +1,170 @@
+import type { Live, LiveCluster, LiveHost, Receiver } from '@drover/protocol'
+import { hasFailed, heardOf, isSilent, spareOf } from '@drover/protocol/say'
+import type { Context } from '../context.ts'
+import { judgeSnapshots } from '../loop/choose-snapshot.ts'
+import { showCertificates } from '../show/certificates.ts'
+import type { HostRow } from '../store/hosts.ts'
+import { membersOf } from '../world/world.ts'
+
+type Source = {
+  readonly context: Context
+  readonly live: Live
+  readonly receivers: readonly Receiver[]
+  readonly now: number
+}
+type Labels = Readonly<Record<string, string>>
+type Sample = readonly [Labels, number]
+type Measure = (source: Source) => readonly Sample[]
+type Values = number | null | undefined | readonly Sample[]
+
+const MB = 1_048_576
+const scaled = (value: number | null | undefined, by: number): number | null =>
+  typeof value === 'number' ? value * by : null
+
+const under = (labels: Labels, values: Values): readonly Sample[] =>
+  typeof values === 'number'
+    ? [[labels, values]]
+    : (values ?? []).map(([more, value]) => [{ ...labels, ...more }, value])
+
+const ofClusters =
+  (measure: (cluster: LiveCluster, source: Source) => Values): Measure =>
+  (source) =>
+    source.live.clusters.flatMap((cluster) => under({ cluster: cluster.name }, measure(cluster, source)))
+
+const serversOf = ({ context: { world } }: Source, cluster: string): readonly HostRow[] => {
+  const { roles = {} } = world.clusters.get(cluster)?.settled ?? {}
+  return membersOf(world, roles).filter(({ id }) => (roles as Record<string, string>)[id] === 'server')
+}
+
+const ofServers = (measure: (host: HostRow) => Values): Measure =>
+  ofClusters(({ name }, source) =>
+    serversOf(source, name).flatMap((host) => under({ host: host.name }, measure(host))),
+  )
+
+/** How many have each of these values; those that none has are there too, so that no alert misses a series. */
+const counted = (label: string, all: readonly string[], found: readonly string[]): readonly Sample[] =>
+  all.map((value) => [{ [label]: value }, found.filter((one) => one === value).length])
+
+const STATES = ['connected', 'failed', 'silent', 'down', 'pending'] as const
+
+const stateOf = (host: LiveHost, { live, now }: Source): (typeof STATES)[number] => {
+  if (host.state === 'pending') return 'pending'
+  if (isSilent(host, live, now)) return heardOf(host) === 'down' ? 'down' : 'silent'
+  return hasFailed(host) ? 'failed' : 'connected'
+}
+
+const waitsBy = (measure: (since: readonly number[], now: number) => number): Measure =>
+  ofClusters(({ waits }, { now }) =>
+    [...Map.groupBy(waits, ({ reason }) => reason.code)].map(([reason, all]) => [
+      { reason },
+      measure(
+        all.map(({ since }) => since ?? now),
+        now,
+      ),
+    ]),
+  )
+
+const certificates: Measure = ({ context: { world, keys } }) => {
+  const firstToEnd = Map.groupBy(
+    showCertificates(world, keys.tlsCertificate),
+    ({ cluster, use }) => `${use} ${cluster ?? ''}`,
+  )
+  return [...firstToEnd.values()].flatMap(([first]) =>
+    first === undefined
+      ? []
+      : under({ cluster: first.cluster ?? '', use: first.use }, scaled(first.endsAt, 1e-3)),
+  )
+}
+
+const roundTrips = ofClusters(({ name }, source) => {
+  const servers = new Set(serversOf(source, name).map((host) => host.name))
+  return (source.context.world.networkChecks.get(name)?.paths ?? [])
+    .filter(({ from, to }) => servers.has(from) && servers.has(to))
+    .flatMap(({ from, to, rttUs }) => under({ from, to }, scaled(rttUs, 1e-6)))
+})
+
+const restorePointBytes = ofClusters(({ name }, { context }) => {
+  const row = context.world.clusters.get(name)
+  return row && judgeSnapshots(context, row).find(({ isGood }) => isGood)?.snapshot.bytes
+})
+
+/** Every metric: what it means, and how it is measured. */
+export const GAUGES: Readonly<Record<string, readonly [help: string, measure: Measure]>> = {
+  drover_build_info: ['The version of the coordinator.', ({ live }) => [[{ version: live.version }, 1]]],
+  drover_hosts: [
+    'Hosts by state: connected, failed (k3s has stopped), silent, down, pending. Free hosts have no cluster.',
+    (source) =>
+      [...Map.groupBy(source.live.hosts, ({ cluster }) => cluster ?? '')].flatMap(([cluster, hosts]) =>
+        under(
+          { cluster },
+          counted(
+            'state',
+            STATES,
+            hosts.map((host) => stateOf(host, source)),
+          ),
+        ),
+      ),
+  ],
+  drover_cluster_voters: ['Servers that have a vote; 1 on SQLite.', ofClusters(({ votes }) => votes.of)],
+  drover_cluster_voters_up: ['How many of them vote.', ofClusters(({ votes }) => votes.up)],
+  drover_cluster_spare_servers: [
+    'How many more servers it can lose; below 0, it accepts no writes or nobody is heard from.',
+    ofClusters(spareOf),
+  ],
+  drover_cluster_findings: [
+    'What drover status names, by level: fatal, asks, note.',
+    ofClusters(({ findings }) =>
+      counted(
+        'level',
+        ['fatal', 'asks', 'note'],
+        findings.map(({ level }) => level),
+      ),
+    ),
+  ],
+  drover_run_state: [
+    '1 for the state of its open run: running, waiting, asking, failed, paused.',
+    ofClusters(({ run }) =>
+      counted('state', ['running', 'waiting', 'asking', 'failed', 'paused'], run === null ? [] : [run.state]),
+    ),
+  ],
+  drover_run_steps_planned: ['Steps of its open run.', ofClusters(({ run }) => run?.planned)],
+  drover_run_steps_done: ['How many of them are done.', ofClusters(({ run }) => run?.done)],
+  drover_waits: ['What Drover is waiting for, by reason.', waitsBy((since) => since.length)],
+  drover_wait_age_seconds: [
+    'How long the oldest of them has lasted.',
+    waitsBy((since, now) => (now - Math.min(...since)) / 1000),
+  ],
+  drover_restore_point_timestamp_seconds: [
+    'When the newest snapshot that a restore would accept was taken; 0: there is none. Absent without a schedule.',
+    ofClusters(({ restorePoint, snapshotDueAt }) => scaled(restorePoint ?? (snapshotDueAt && 0), 1e-3)),
+  ],
+  drover_restore_point_size_bytes: ['The size of that snapshot.', restorePointBytes],
+  drover_certificate_expiry_timestamp_seconds: [
+    'When the first certificate of each use ends: k3s, api, ca, coordinator.',
+    certificates,
+  ],
+  drover_etcd_file_size_bytes: [
+    "The size of etcd's file on a server.",
+    ofServers(({ facts }) => scaled(facts?.value.facts.etcd?.space?.diskMb, MB)),
+  ],
+  drover_etcd_quota_bytes: [
+    'How large it may become.',
+    ofServers(({ facts }) => scaled(facts?.value.facts.etcd?.space?.quotaMb, MB)),
+  ],
+  drover_server_disk_free_bytes: [
+    "What is free where a server keeps k3s's data.",
+    ofServers(({ inventory }) => scaled(inventory.sections.state?.data.freeMb, MB)),
+  ],
+  drover_server_fsync_p99_seconds: [
+    'How long a write to that disk takes, as its Drover agent last measured.',
+    ofServers(({ inventory }) => scaled(inventory.sections.state?.data.fsyncP99Us, 1e-6)),
+  ],
+  drover_server_round_trip_seconds: [
+    'The round trip between two servers at the last check of the network.',
+    roundTrips,
+  ],
+  drover_receiver_failing: [
+    "1 where the last message to a receiver didn't arrive.",
+    ({ receivers }) => receivers.map(({ name, failure }) => [{ receiver: name }, failure === null ? 0 : 1]),
+  ],
+}

@@ -1,0 +1,81 @@
+import type { Forecast, Outline } from '@drover/protocol'
+import type { Context } from '../context.ts'
+import { outline, type Outlined, type PlanChange } from '../core/planner/outline.ts'
+import { readContent } from '../loop/make-forecast.ts'
+import { readNote } from '../store/forecast-notes.ts'
+import { type ForecastRow, readForecast, readForecastIds, readRunOfForecast } from '../store/forecasts.ts'
+import { readRequest, type RequestRow } from '../store/requests.ts'
+import { readRun } from '../store/runs.ts'
+import { nameOf } from '../world/name-of.ts'
+
+/** What so many plans change is remembered. */
+const MOST = 1_000
+
+const requestsOf = async ({ db }: Context, { requests }: Forecast): Promise<readonly RequestRow[]> =>
+  (await Promise.all(requests.map((id) => readRequest(db, id)))).filter((row) => row !== null)
+
+/** The cluster as a plan found it: as it is, or as the plan that was approved before this one left it. */
+const foundBy = async (
+  context: Context,
+  { cluster, approved_at: before }: ForecastRow,
+): Promise<Outlined['found']> => {
+  if (before === null) return context.world.clusters.get(cluster) ?? null
+  const [id = ''] = await readForecastIds(context.db, { cluster, isApproved: true, before, limit: 1 })
+  const row = await readForecast(context.db, id)
+  if (row === null) return null
+  const content = readContent(row)
+  const isGone = (await requestsOf(context, content)).some(
+    ({ kind, state }) => kind === 'delete-cluster' && state === 'done',
+  )
+  return isGone ? null : content
+}
+
+/** What a plan changes. */
+export const changeOf = async (context: Context, row: ForecastRow): Promise<PlanChange> => {
+  const { world } = context
+  const { changes } = world.known
+  const key = `${row.id} ${String(row.approved_at ?? world.clusters.get(row.cluster)?.revision)}`
+  const known = changes.get(key)
+  if (known !== undefined) return known
+  const plan = readContent(row)
+  const [found, requests] = [await foundBy(context, row), await requestsOf(context, plan)]
+  const made = outline({ plan, found, requests, nameOf: (id) => nameOf(world, id) })
+  if (changes.size >= MOST) changes.clear()
+  changes.set(key, made)
+  return made
+}
+
+const stateOf = async (
+  { db }: Context,
+  row: ForecastRow,
+  isDiscarded: boolean,
+): Promise<Outline['state']> => {
+  if (row.approved_at !== null) return 'approved'
+  if (isDiscarded) return 'discarded'
+  const [newest] = await readForecastIds(db, { cluster: row.cluster, isApproved: false, limit: 1 })
+  return newest === row.id ? 'waiting' : 'overtaken'
+}
+
+/** A plan without its steps, and what became of it. */
+export const showOutline = async (context: Context, row: ForecastRow): Promise<Outline> => {
+  const { db } = context
+  const { isFatal: _isFatal, ...change } = await changeOf(context, row)
+  const { written, discardedBy } = await readNote(db, row.id)
+  const run = await readRun(db, (await readRunOfForecast(db, row.id)) ?? '')
+  return {
+    id: row.id as Outline['id'],
+    cluster: row.cluster,
+    createdAt: row.created_at,
+    createdBy: row.created_by,
+    state: await stateOf(context, row, discardedBy !== null),
+    ...change,
+    hasSpec: written !== null,
+    run: run && {
+      id: run.id,
+      state: run.state.kind,
+      approvedBy: run.approvedBy,
+      startedAt: run.startedAt,
+      endedAt: run.endedAt,
+    },
+  }
+}

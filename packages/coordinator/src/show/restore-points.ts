@@ -1,0 +1,36 @@
+import type { RestorePoint } from '@drover/protocol'
+import type { Context } from '../context.ts'
+import { judgeSnapshots } from '../loop/choose-snapshot.ts'
+import type { ClusterRow } from '../store/clusters.ts'
+import { readRequest } from '../store/requests.ts'
+import { showSnapshots } from './snapshots.ts'
+
+const askerOf = async ({ db }: Context, name: string): Promise<string | null> =>
+  name.startsWith('manual-')
+    ? ((await readRequest(db, name.replace('manual', 'req')))?.askedBy ?? null)
+    : null
+
+/** The snapshots that a restore could be asked for, each once, the newest first. */
+export const showRestorePoints = async (context: Context, cluster: ClusterRow): Promise<RestorePoint[]> => {
+  const own = showSnapshots(context.world).filter((one) => one.cluster === cluster.name)
+  const places = Map.groupBy(own, ({ name }) => name)
+  return Promise.all(
+    judgeSnapshots(context, cluster).map(
+      async ({ snapshot: { name, at, objects, bytes, version, grade }, refused }) => {
+        const all = places.get(name) ?? []
+        return {
+          name,
+          at,
+          askedBy: await askerOf(context, name),
+          hosts: all.flatMap(({ host }) => host ?? []),
+          copied: all.some(({ copied }) => copied !== null),
+          objects,
+          bytes,
+          version,
+          degraded: grade === 'degraded',
+          refused,
+        }
+      },
+    ),
+  )
+}

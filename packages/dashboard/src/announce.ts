@@ -1,0 +1,23 @@
+const EVERY_MS = 10_000
+
+/**
+ * Keeps the title to the sentence, and has screen readers say a changed one, now and then. Gives a function
+ * to call when the screen changes: the focus then goes to its sentence.
+ */
+export const announceSentence = (root: Element, voice: Element): (() => void) => {
+  const seen = { sentence: '', isNewScreen: false, timer: 0, at: -EVERY_MS }
+  const speak = (): void => {
+    Object.assign(seen, { timer: 0, at: performance.now() })
+    voice.textContent = seen.sentence
+  }
+  new MutationObserver(() => {
+    const head = root.querySelector('h1')
+    if (head === null || (head.textContent === seen.sentence && !seen.isNewScreen)) return
+    const isChanged = seen.sentence !== '' && !seen.isNewScreen
+    if (seen.isNewScreen) head.focus()
+    Object.assign(seen, { sentence: head.textContent, isNewScreen: false })
+    document.title = `${seen.sentence} · Drover`
+    if (isChanged) seen.timer ||= setTimeout(speak, seen.at + EVERY_MS - performance.now())
+  }).observe(root, { subtree: true, childList: true, characterData: true })
+  return () => void (seen.isNewScreen = true)
+}

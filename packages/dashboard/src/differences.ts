@@ -1,0 +1,88 @@
+import type { LiveHost } from '@drover/protocol'
+import { span } from '@drover/protocol/say'
+
+/** Hosts that differ from the others in one way; `key` names that in an address. */
+export type Difference = {
+  readonly key: string
+  readonly what: string
+  readonly means: string
+  readonly hosts: readonly LiveHost[]
+}
+
+/** What most hosts are like, how many are, and how the rest differs, the most serious first. */
+export type Differences = {
+  readonly usual: readonly string[]
+  readonly alike: number
+  readonly rest: readonly Difference[]
+}
+
+const DAY = 86_400_000
+
+const FIELDS = [
+  ['os', '', 'another system or release'],
+  ['kernel', 'kernel ', 'a newer kernel only takes over at a reboot'],
+  ['arch', '', 'images have to be built for it'],
+  ['version', 'k3s ', 'the spec of their cluster decides'],
+  ['agent', 'Drover agent ', 'an install line brings the present one'],
+] as const
+
+const grouped = (hosts: readonly LiveHost[], field: (typeof FIELDS)[number][0]) =>
+  [
+    ...Map.groupBy(
+      hosts.filter((host) => Boolean(host[field])),
+      (host) => String(host[field]),
+    ),
+  ].toSorted(([, a], [, b]) => b.length - a.length)
+
+const ofTheirOwn = (hosts: readonly LiveHost[], now: number): readonly Difference[] => {
+  const fsyncs = hosts.flatMap(({ fsyncUs }) => fsyncUs ?? []).toSorted((a, b) => a - b)
+  const median = fsyncs[Math.floor((fsyncs.length - 1) / 2)] ?? 0
+  const gone = hosts.filter(({ silentSince }) => silentSince !== null && now - silentSince >= DAY)
+  const least = span(now - Math.max(0, ...gone.map(({ silentSince }) => silentSince ?? 0)))
+  return [
+    {
+      key: 'gone',
+      what: `silent for ${least}`,
+      means: 'bring them back, or replace or remove them',
+      hosts: gone,
+    },
+    {
+      key: 'clock',
+      what: 'clock is off',
+      means: 'certificates may be rejected; run `timedatectl set-ntp true` there',
+      hosts: hosts.filter(({ clockMs }) => Math.abs(clockMs ?? 0) > 1_000),
+    },
+    {
+      key: 'disk',
+      what: 'slow disk',
+      means: `fsync p99 is over ten times the usual ${(median / 1000).toFixed(1)} ms: the API is slow while such a server leads etcd`,
+      hosts: hosts.filter(({ fsyncUs }) => (fsyncUs ?? 0) > 10 * median),
+    },
+  ]
+}
+
+/** See {@link Differences}. */
+export const differences = (hosts: readonly LiveHost[], now: number): Differences => {
+  const fields = FIELDS.map(([field, word, means]) =>
+    grouped(hosts, field).map(([value, some]) => ({
+      key: `${field}:${value}`,
+      what: `${word}${value}`,
+      means,
+      hosts: some,
+    })),
+  )
+  const free = {
+    key: 'free',
+    what: 'not in a cluster',
+    means: 'free to use in a spec',
+    hosts: hosts.filter(({ cluster }) => cluster === null),
+  }
+  const rest = [...ofTheirOwn(hosts, now), ...fields.flatMap((all) => all.slice(1)), free].filter(
+    (one) => one.hosts.length > 0,
+  )
+  return {
+    usual: fields.flatMap(([most]) => most?.what ?? []),
+    alike: hosts.length - new Set(rest.flatMap((one) => one.hosts)).size,
+    rest,
+  }
+}

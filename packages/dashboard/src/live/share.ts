@@ -1,0 +1,103 @@
+import { applyChange } from '@drover/protocol/say'
+import type { Api } from './api.ts'
+import { ageOf, STALE_MS, stamp, type Store } from './store.ts'
+import { readStream, type Word } from './stream.ts'
+
+const NAME = 'drover-live'
+/** In ms: how long a new tab waits for another one's picture, and how long a hidden tab goes on. */
+const WAIT = { picture: 200, hidden: 5 * 60_000 } as const
+
+/** `ask`: for the picture; `nudge`: try again now. */
+type Message = Word | 'ask' | 'nudge'
+
+/** The stream of a browser, as one of its tabs has it. */
+export type Shared = { readonly tryNow: () => void; readonly stop: () => void }
+
+/** Takes a word into the store; false where changes before it are missing. */
+const take = (store: Store, word: Word): boolean => {
+  const { live } = store.get()
+  if ('retryAt' in word) store.set(word)
+  else {
+    const next = 'picture' in word ? word.picture : live && applyChange(live, word.change)
+    if (next === null) return false
+    store.set({ live: next, heard: stamp(), retryAt: null })
+  }
+  return true
+}
+
+/** Queues for the lock, and reads the stream while it has it. */
+const createTurns = (read: (signal: AbortSignal) => Promise<void>) => {
+  let mine: AbortController | null = null
+  let isReading = false
+  const leave = (): void => {
+    mine?.abort()
+    mine = null
+  }
+  const queue = (steal: boolean): void => {
+    leave()
+    const own = (mine = new AbortController())
+    const hold = async (): Promise<void> => {
+      isReading = true
+      own.signal.addEventListener('abort', () => (isReading = false))
+      await read(own.signal)
+    }
+    navigator.locks
+      .request(NAME, steal ? { steal } : { signal: own.signal }, hold)
+      .catch(() => mine === own && leave())
+  }
+  return { queue, leave, isQueued: () => mine !== null, isReading: () => isReading }
+}
+
+/** One stream for each browser: the tab with the lock reads it, and passes each word on to the others. */
+export const shareLive = (store: Store, api: Api): Shared => {
+  const [channel, nudges] = [new BroadcastChannel(NAME), new EventTarget()]
+  const post = (message: Message): void => channel.postMessage(message)
+  const tell = (word: Word): void => (take(store, word), post(word))
+  const turns = createTurns((signal) =>
+    readStream({ api, seq: () => store.get().live?.seq ?? null, tell, nudges, signal }),
+  )
+  const nudge = (): boolean => nudges.dispatchEvent(new Event('nudge'))
+  const answer = (): void => {
+    const { live, heard, retryAt } = store.get()
+    if (live !== null && retryAt === null && turns.isReading())
+      post({ picture: { ...live, at: live.at + Math.round(ageOf(heard)) } })
+  }
+  channel.onmessage = ({ data }: MessageEvent<Message>) => {
+    if (data === 'ask') answer()
+    else if (data === 'nudge') nudge()
+    else if (!take(store, data)) post('ask')
+  }
+  const fetchOwn = async (): Promise<void> => {
+    if (store.get().live === null && !turns.isReading())
+      take(store, { picture: await api.call('live.read', {}) })
+  }
+  let [seen, queued] = [stamp(), stamp()]
+  const look = (): void => {
+    if (!document.hidden) seen = stamp()
+    if (ageOf(seen) > WAIT.hidden) return turns.leave()
+    const isDeserted =
+      !document.hidden && !turns.isReading() && Math.min(ageOf(store.get().heard), ageOf(queued)) > STALE_MS
+    if (turns.isQueued() && !isDeserted) return
+    queued = stamp()
+    turns.queue(isDeserted)
+  }
+  const tryNow = (): void => (look(), nudge(), post('nudge'))
+  const end = new AbortController()
+  addEventListener('online', tryNow, { signal: end.signal })
+  document.addEventListener('visibilitychange', tryNow, { signal: end.signal })
+  const timers = [
+    setInterval(look, 1_000),
+    setTimeout(() => void fetchOwn().catch(() => undefined), WAIT.picture),
+  ]
+  look()
+  post('ask')
+  return {
+    tryNow,
+    stop: () => {
+      end.abort()
+      timers.forEach((timer) => clearInterval(timer))
+      turns.leave()
+      channel.onmessage = null
+    },
+  }
+}

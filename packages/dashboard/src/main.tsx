@@ -1,0 +1,42 @@
+// Starts the page. The secret of a link leaves the address bar before anything else happens.
+import { render } from 'preact'
+import { announceSentence } from './announce.ts'
+import { App } from './app.tsx'
+import { connect } from './live/session.ts'
+import { createStore } from './live/store.ts'
+import { THEME } from './parts/bar.tsx'
+
+const here = (): string => location.pathname + location.search
+const link = location.hash.startsWith('#drvs1_') ? location.hash.slice(1) : ''
+if (link !== '') history.replaceState(null, '', here())
+
+document.documentElement.dataset['theme'] = localStorage.getItem(THEME) ?? ''
+const [root = document.body, voice = document.body] = document.querySelectorAll('#page, #voice')
+const [store, onNewScreen] = [createStore(here()), announceSentence(root, voice)]
+
+const show = (): void => {
+  if (store.get().url.split('?')[0] !== location.pathname) onNewScreen()
+  store.set({ url: here() })
+}
+
+const go = (url: string, isSame = false): void => {
+  const isOther = url.split('?')[0] !== location.pathname
+  history[isSame ? 'replaceState' : 'pushState'](null, '', url)
+  if (isOther) scrollTo(0, 0)
+  show()
+}
+
+addEventListener('popstate', show)
+addEventListener('hashchange', () => location.hash.startsWith('#drvs1_') && location.reload())
+addEventListener('click', (event) => {
+  const path = (event.target as Element).closest('a')?.getAttribute('href') ?? ''
+  if (!path.startsWith('/') || event.ctrlKey || event.metaKey || event.shiftKey || event.altKey) return
+  event.preventDefault()
+  go(path)
+})
+
+const connection = connect(store, link, (url) => {
+  history.replaceState(null, '', url)
+  store.set({ url })
+})
+render(<App store={store} connection={connection} go={go} />, root)

@@ -1,0 +1,93 @@
+import { usePage } from '../live/page.ts'
+import { timeOfDay } from '../words.ts'
+import { useRight } from './act.tsx'
+import { Choice } from './field.tsx'
+import { Find } from './find.tsx'
+import { Time } from './text.tsx'
+
+/** Where the theme that somebody chose is kept. */
+export const THEME = 'drover-theme'
+
+const Menu = () => {
+  const { session, signOut } = usePage()
+  const { dataset } = document.documentElement
+  const theme = {
+    value: dataset['theme'] ?? '',
+    onInput: ({ currentTarget: { value } }: { currentTarget: { value: string } }) =>
+      localStorage.setItem(THEME, (dataset['theme'] = value)),
+  }
+  return (
+    <details class="who">
+      <summary>{session.who}</summary>
+      <div class="menu">
+        <p>
+          {session.wall ? 'wall display' : session.role}
+          {session.cluster !== null && ` of ${session.cluster}`}
+        </p>
+        <p>
+          since <Time at={session.since} />, until <Time at={session.endsAt} />
+          {!session.wall && ' or 30 min without input'}
+        </p>
+        <Choice label="Theme" field={theme} among={{ '': 'as the system', light: 'light', dark: 'dark' }} />
+        <button onClick={() => void signOut()}>Sign out</button>
+      </div>
+    </details>
+  )
+}
+
+/** Each as its path and its words; null: a slash. */
+type Step = readonly [string, string] | null
+
+const usePath = (): readonly Step[] => {
+  const { place, live, session } = usePage()
+  const mayAdd = useRight('operate') && session.cluster === null
+  const cluster = place.cluster || (place.query.get('cluster') ?? '')
+  const within = (name: string): readonly Step[] => [null, [`/c/${name}`, name]]
+  if (place.screen === 'host') {
+    const own = live.hosts.find(({ name }) => name === place.name)?.cluster ?? null
+    return [...(own === null ? [] : within(own)), null, [`/h/${place.name}`, place.name]]
+  }
+  if (!live.clusters.some(({ name }) => name === cluster))
+    return [
+      ['/log', 'Log'],
+      ...(mayAdd
+        ? ([
+            ['/add', 'Add hosts'],
+            ['/new', 'New cluster'],
+          ] as const)
+        : []),
+    ]
+  const screens = ['Snapshots', 'Ports', 'Spec'].map(
+    (text) => [`/c/${cluster}/${text.toLowerCase()}`, text] as const,
+  )
+  return [...within(cluster), ...screens, [`/log?cluster=${cluster}`, 'Log']]
+}
+
+/** Where somebody is, how old the picture is, and who they are. */
+export const Bar = () => {
+  const { isStale, live } = usePage()
+  const steps: readonly Step[] = [['/', 'Fleet'], ...usePath()]
+  return (
+    <header class="bar">
+      <a class="brand" href="/">
+        Drover
+      </a>
+      <nav aria-label="Main">
+        {steps.map((step) =>
+          step === null ? (
+            <span aria-hidden="true">/</span>
+          ) : (
+            <a href={step[0]} aria-current={step[0].split('?')[0] === location.pathname ? 'page' : undefined}>
+              {step[1]}
+            </a>
+          ),
+        )}
+      </nav>
+      <div class="right">
+        <Find />
+        <span class={isStale ? 'ask' : 'soft'}>{isStale ? `As of ${timeOfDay(live.at, true)}` : 'Live'}</span>
+        <Menu />
+      </div>
+    </header>
+  )
+}

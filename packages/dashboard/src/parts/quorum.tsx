@@ -1,0 +1,105 @@
+import type { Cluster, LiveCluster, LiveHost } from '@drover/protocol'
+import { byName, canLose, ifItDied, span, spareOf } from '@drover/protocol/say'
+import { usePage } from '../live/page.ts'
+import { withQuery } from '../route-of.ts'
+import { statusOf } from '../words.ts'
+import { Text } from './text.tsx'
+
+/** The servers of a cluster in a table: a small bar for each. */
+export const Votes = ({ of, up }: { readonly of: number; readonly up: number }) => (
+  <span class="votes" aria-hidden="true">
+    {Array.from({ length: of }, (_, at) => (
+      <i class={at < up ? undefined : 'gone'} />
+    ))}
+  </span>
+)
+
+type Props = {
+  readonly cluster: LiveCluster
+  readonly servers: readonly LiveHost[]
+  readonly details: Cluster | null
+}
+
+const isLost = ({ others, k3s, silentSince }: LiveHost): boolean =>
+  others.reached === false || (silentSince === null && (k3s === 'failed' || k3s === 'stopped'))
+
+const Lost = ({ host }: { readonly host: LiveHost }) => {
+  const [{ now }, { name, silentSince }] = [usePage(), host]
+  const how =
+    silentSince === null
+      ? 'not voting'
+      : `${statusOf(host, [], now)[1].replace(/;.*/, '')} for ${span(now - silentSince)}`
+  return (
+    <p class="voter gone">
+      <span>
+        <b>{name}</b> <span class="lost">{how}</span>
+      </span>
+    </p>
+  )
+}
+
+const Brackets = ({ cluster, spare }: { readonly cluster: LiveCluster; readonly spare: number }) => {
+  const { of, needed } = cluster.votes
+  return (
+    <>
+      <p class="span" style={{ gridColumn: `1 / span ${String(needed)}` }}>
+        {of === 1
+          ? 'has all the data; no other server has a copy'
+          : `${String(needed)} must agree on every write`}
+      </p>
+      {spare > 0 && (
+        <p class="span" style={{ gridColumn: `span ${String(spare)}` }}>
+          {canLose(spare)}
+        </p>
+      )}
+    </>
+  )
+}
+
+/** Who holds the data; pressing a server says what would happen without it. */
+export const Quorum = ({ cluster, servers, details }: Props) => {
+  const { place, url, go } = usePage()
+  const all = servers.filter(({ k3s }) => k3s !== null).toSorted((a, b) => byName(a.name, b.name))
+  const voters = all.filter(({ member }) => member !== 'learner')
+  const up = voters.filter((host) => !isLost(host))
+  const pressed = details?.members.find(
+    ({ host }) => host === place.query.get('if') && up.some(({ name }) => name === host),
+  )
+  return (
+    <div class="quorum" role="group" aria-label="What if a server died?" style={{ '--of': all.length }}>
+      {up.map(({ name, leads }) => (
+        <button
+          key={name}
+          class="voter"
+          aria-pressed={name === pressed?.host}
+          onClick={() => go(withQuery(url, 'if', name === pressed?.host ? null : name), true)}
+        >
+          <span>
+            <b>{name}</b> {leads && voters.length > 1 && <i>leader</i>}
+          </span>
+        </button>
+      ))}
+      {voters.filter(isLost).map((host) => (
+        <Lost host={host} />
+      ))}
+      {all.map(
+        ({ name, member }) =>
+          member === 'learner' && (
+            <p class="voter learner">
+              <span>
+                <b>{name}</b> copying the data, not a voter yet
+              </span>
+            </p>
+          ),
+      )}
+      <Brackets cluster={cluster} spare={spareOf(cluster) - (pressed === undefined ? 0 : 1)} />
+      <p class={pressed === undefined ? 'then soft' : 'then'} aria-live="polite">
+        <Text>
+          {details && pressed
+            ? `If ${pressed.host} died, ${ifItDied(details, pressed)}.`
+            : 'Press a server to simulate losing it.'}
+        </Text>
+      </p>
+    </div>
+  )
+}

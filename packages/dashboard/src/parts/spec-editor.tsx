@@ -1,0 +1,84 @@
+import { useRef, useState } from 'preact/hooks'
+import type { Fault, SpecText } from '@drover/protocol'
+import type { Refusal } from '../live/api.ts'
+import { Act, useRight } from './act.tsx'
+import { Tick, useField } from './field.tsx'
+import { Mark } from './mark.tsx'
+import { Text } from './text.tsx'
+
+type Props = {
+  readonly spec: Pick<SpecText, 'text' | 'files'>
+  readonly cluster?: string
+  readonly adopts?: boolean
+}
+
+const nameIn = (text: string): string => /^cluster:\s*["']?([\w-]+)/m.exec(text)?.[1] ?? 'unnamed'
+
+/** A spec that can be edited and planned; errors lead to their line. */
+export const SpecEditor = ({ spec, cluster, adopts = false }: Props) => {
+  const [text, field, mayEdit] = [useField(spec.text), useRef<HTMLTextAreaElement>(null), useRight('operate')]
+  const [faults, setFaults] = useState<readonly Fault[]>([])
+  const [upgrades, setUpgrades] = useState(false)
+  const lines = text.value.split('\n')
+  const select = (line: number): void => {
+    const from = lines.slice(0, line - 1).reduce((sum, one) => sum + one.length + 1, 0)
+    field.current?.focus()
+    field.current?.setSelectionRange(from, from + (lines[line - 1]?.length ?? 0))
+  }
+  const onRefused = ({ problem: { faults: found = [] } }: Refusal): boolean => {
+    setFaults(found)
+    if (found.length > 0) select(found[0]?.line ?? 1)
+    return found.length > 0
+  }
+  const query = { adopt: adopts ? 'yes' : 'no', upgrade: upgrades ? 'yes' : 'no' } as const
+  const ask = {
+    params: { name: cluster ?? nameIn(text.value) },
+    query,
+    body: { spec: text.value, files: spec.files },
+  }
+  return (
+    <div class="question">
+      <textarea
+        ref={field}
+        aria-label="Spec"
+        aria-describedby="faults"
+        aria-invalid={faults.length > 0}
+        rows={Math.min(40, lines.length + 1)}
+        spellcheck={false}
+        wrap="off"
+        readOnly={!mayEdit}
+        {...text}
+      />
+      <ul id="faults" class="items" aria-live="polite">
+        {faults.map(({ line, path, reason, nearest }) => (
+          <li>
+            <p>
+              <Mark is="lost" />
+              {line !== null && (
+                <button class="link" onClick={() => select(line)}>
+                  Line {line}
+                </button>
+              )}{' '}
+              <Text>{`${path && `\`${path}\`: `}${reason}${nearest === null ? '' : `; did you mean \`${nearest}\`?`}`}</Text>
+            </p>
+          </li>
+        ))}
+      </ul>
+      {mayEdit && cluster !== undefined && !text.value.includes('+k3s') && (
+        <Tick is={upgrades} set={setUpgrades}>
+          Look for a newer k3s
+        </Tick>
+      )}
+      <p class="does">
+        <Act first route="cluster.forecast" ask={ask} onRefused={onRefused}>
+          {cluster === undefined ? 'Plan this cluster' : 'Plan this change'}
+        </Act>
+        <span class="soft">
+          {mayEdit
+            ? 'Nothing happens until you approve the plan.'
+            : 'An operator or an admin can change this.'}
+        </span>
+      </p>
+    </div>
+  )
+}

@@ -1,0 +1,83 @@
+import type { ComponentChildren, VNode } from 'preact'
+import { useRef } from 'preact/hooks'
+
+/** A row: `cells` is only called where `from` differs from the last time, if that is given. */
+export type Row = {
+  readonly key: string
+  readonly cells: () => readonly ComponentChildren[]
+  readonly from?: readonly unknown[]
+  readonly isSoft?: boolean
+}
+
+type Props = {
+  /** Each with its head, and how many sixths it takes. */
+  readonly columns: readonly (readonly [name: string, sixths?: number])[]
+  readonly rows: readonly Row[]
+  readonly isHeadHidden?: boolean
+  readonly kind?: 'log' | 'steps'
+}
+
+type Drawn = { readonly row: Row; readonly node: VNode }
+
+const draw = (row: Row, isGone = false): Drawn => {
+  const [first, ...rest] = row.cells()
+  const node = (
+    <tr
+      key={row.key}
+      data-key={row.key}
+      role="row"
+      class={isGone ? 'struck' : row.isSoft === true ? 'soft' : undefined}
+    >
+      <th scope="row" role="rowheader">
+        {first}
+      </th>
+      {rest.map((cell) => (
+        <td role="cell">{cell}</td>
+      ))}
+    </tr>
+  )
+  return { row, node }
+}
+
+const isSame = ({ from }: Row, before: Drawn | undefined): before is Drawn =>
+  from !== undefined && from.every((source, at) => source === before?.row.from?.[at])
+
+const keepFocused = (drawn: Drawn[], before: ReadonlyMap<string, Drawn>, body: Element | null): void => {
+  const focused = body?.querySelector<HTMLTableRowElement>('tr:focus-within')
+  const held = focused && before.get(focused.dataset['key'] ?? '')
+  if (held && !drawn.some(({ row }) => row.key === held.row.key))
+    drawn.splice(focused.sectionRowIndex, 0, draw({ ...held.row, from: [] }, true))
+}
+
+/**
+ * Rows, with the roles that a narrow screen takes away. One that goes while it has the focus stays, struck
+ * through.
+ */
+export const Table = ({ columns, rows, isHeadHidden = false, kind }: Props) => {
+  const [body, known] = [useRef<HTMLTableSectionElement>(null), useRef(new Map<string, Drawn>())]
+  const drawn = rows.map((row) => {
+    const before = known.current.get(row.key)
+    return isSame(row, before) ? before : draw(row)
+  })
+  keepFocused(drawn, known.current, body.current)
+  known.current = new Map(drawn.map((one) => [one.row.key, one]))
+  return (
+    <table role="table" class={`${kind ?? ''}${rows.length > 200 ? ' long' : ''}`}>
+      <colgroup>
+        {columns.map(([, sixths = 1]) => (
+          <col class={`x${String(sixths)}`} />
+        ))}
+      </colgroup>
+      <thead class={isHeadHidden ? 'hidden' : undefined}>
+        <tr role="row">
+          {columns.map(([name]) => (
+            <th scope="col" role="columnheader">
+              {name}
+            </th>
+          ))}
+        </tr>
+      </thead>
+      <tbody ref={body}>{drawn.map(({ node }) => node)}</tbody>
+    </table>
+  )
+}

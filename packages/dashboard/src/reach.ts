@@ -1,0 +1,68 @@
+import type { PortsShown, Ruleset } from '@drover/protocol'
+import { admits, holds, listed, parseCidr } from '@drover/protocol/say'
+
+/** Whom ports are open to, in words. */
+export const WHO = {
+  anyone: 'anyone',
+  admins: 'your networks',
+  nodes: 'the hosts of the cluster',
+  servers: 'its servers',
+} as const
+
+/**
+ * Whether an address reaches a port (`6443`, `8472/udp`) by these rules, and why; null while either is
+ * unfinished.
+ */
+export const reach = (ruleset: Ruleset, from: string, typed: string): readonly [boolean, string] | null => {
+  const [, digits, kind] = /^(\d{1,5})(?:\/(tcp|udp))?$/.exec(typed) ?? []
+  const [port, proto] = [Number(digits), kind === 'udp' ? 'udp' : 'tcp'] as const
+  const isAddress = parseCidr(`${from}/${from.includes(':') ? '128' : '32'}`) !== null
+  if (!isAddress || !(port >= 1 && port <= 65_535)) return null
+  const opening = ruleset.admit.filter((one) =>
+    admits({ ...ruleset, admit: [{ ...one, from: 'anyone' }] }, { from, proto, port }),
+  )
+  const [by] = opening.filter((one) => admits({ ...ruleset, admit: [one] }, { from, proto, port }))
+  if (by !== undefined)
+    return [
+      true,
+      `${inNetwork(ruleset, from, by.from)}Port ${typed} is open to ${WHO[by.from]}. The rules don't say whether anything is listening there.`,
+    ]
+  const whom =
+    opening.length === 0
+      ? 'closed'
+      : `open only to ${listed([...new Set(opening.map((one) => WHO[one.from]))])}`
+  return [
+    false,
+    `Port ${typed} is ${whom}. To open it to your networks, add \`{ ports: [${String(port)}], proto: ${proto}, to: admins }\` under \`firewall.expose\`.`,
+  ]
+}
+
+const inNetwork = ({ admins }: Ruleset, address: string, as: keyof typeof WHO): string => {
+  const network = admins.find((text) => {
+    const cidr = parseCidr(text)
+    return cidr !== null && holds(cidr, address)
+  })
+  return as === 'admins' ? `It is in your network ${String(network)}. ` : ''
+}
+
+type Opening = PortsShown['openings'][number]
+
+/** `80, 443` or `8472/udp` */
+export const portsOf = ({ ports, proto }: Opening): string =>
+  ports.map((port) => `${String(port)}${proto === 'udp' ? '/udp' : ''}`).join(', ')
+
+/** What strangers reach. */
+export const portsSentence = ({ cluster, closed, openings }: PortsShown): string => {
+  if (!closed) return `Every port in ${cluster} is open to anyone who can reach it.`
+  const places = Map.groupBy(
+    openings.filter(({ from }) => from === 'anyone'),
+    ({ on, host }) => host ?? (on === 'all' ? 'all hosts' : `the ${on}`),
+  )
+  const open = [...places].map(
+    ([place, all]) =>
+      `${all.length === 1 && all[0]?.ports.length === 1 ? 'port' : 'ports'} ${listed(all.map(portsOf).join(', ').split(', '))} on ${place}`,
+  )
+  return open.length === 0
+    ? `No port in ${cluster} is open to strangers.`
+    : `Anyone can reach ${listed(open)} in ${cluster}, and nothing else.`
+}

@@ -1,0 +1,21 @@
+import { expect, it } from 'vitest'
+import { routeOf, withQuery } from './route-of.ts'
+
+it.each([
+  ['/', 'fleet  '],
+  ['/c/home?if=node-1', 'cluster home '],
+  [`/c/home/plan/fc-${'a'.repeat(16)}`, `plan home fc-${'a'.repeat(16)}`],
+  ['/h/node-1', 'host  node-1'],
+  ['/c/home/plan/../../x', 'unknown  '],
+  ['/h/<b>', 'unknown  '],
+])('reads %s', (url, read) => {
+  const { screen, cluster, name } = routeOf(url)
+  expect(`${screen} ${cluster} ${name}`).toBe(read)
+})
+
+it('changes one part of a query', () => {
+  expect([withQuery('/log?cluster=a', 'by', 'both'), withQuery('/c/a?if=b', 'if', null)]).toEqual([
+    '/log?cluster=a&by=both',
+    '/c/a',
+  ])
+})

@@ -1,0 +1,43 @@
+/** Which screen an address is, and what it names. */
+export type Place = {
+  readonly screen: keyof typeof PATHS | 'unknown'
+  readonly cluster: string
+  readonly name: string
+  readonly query: URLSearchParams
+}
+
+const PATHS = {
+  fleet: /^\/$/,
+  cluster: /^\/c\/(?<cluster>[\w-]+)\/?$/,
+  plan: /^\/c\/(?<cluster>[\w-]+)\/plan\/(?<name>fc-[a-z2-7]{16})$/,
+  snapshots: /^\/c\/(?<cluster>[\w-]+)\/snapshots$/,
+  ports: /^\/c\/(?<cluster>[\w-]+)\/ports$/,
+  spec: /^\/c\/(?<cluster>[\w-]+)\/spec$/,
+  host: /^\/h\/(?<name>[\w.-]+)$/,
+  hosts: /^\/hosts$/,
+  log: /^\/log$/,
+  add: /^\/add$/,
+  new: /^\/new$/,
+  'sign-in': /^\/sign-in$/,
+} as const
+
+/** Reads a path with its query. */
+export const routeOf = (url: string): Place => {
+  const [path = '', search = ''] = url.split('?')
+  const query = new URLSearchParams(search)
+  for (const [screen, form] of Object.entries(PATHS)) {
+    const found = form.exec(path)
+    const { cluster = '', name = '' } = found?.groups ?? {}
+    if (found !== null) return { screen: screen as Place['screen'], cluster, name, query }
+  }
+  return { screen: 'unknown', cluster: '', name: '', query }
+}
+
+/** The same address with one part of its query changed, or without it. */
+export const withQuery = (url: string, key: string, value: string | null): string => {
+  const [path = ''] = url.split('?')
+  const { query } = routeOf(url)
+  if (value === null) query.delete(key)
+  else query.set(key, value)
+  return query.size === 0 ? path : `${path}?${query.toString()}`
+}

@@ -1,0 +1,44 @@
+import { say } from '@drover/protocol'
+import { liveHost } from '@drover/test/kit/builders/live.ts'
+import { expect, it } from 'vitest'
+import { moment, nearest, statusOf } from './words.ts'
+
+const NOW = new Date(2026, 11, 14, 7, 12).getTime()
+
+it('writes the day and the year only where they differ', () => {
+  const times = [new Date(2026, 11, 14, 0, 4), new Date(2026, 11, 2, 14, 2), new Date(2025, 11, 14, 7, 0)]
+  expect(times.map((at) => moment(at.getTime(), NOW))).toEqual([
+    '00:04',
+    '2 Dec, 14:02',
+    '14 Dec 2025, 07:00',
+  ])
+})
+
+it.each([
+  [{ node: 'ready', reached: null }, 'silent; k3s is still running'],
+  [{ node: 'notReady', reached: false }, 'down'],
+  [{ node: 'notReady', reached: true }, "silent; its Node isn't Ready"],
+  [{ node: 'ready', reached: false }, "silent; the other servers can't reach it"],
+  [{ node: null, reached: null }, 'silent; k3s state unknown'],
+] as const)('tells silent from down: %j', (others, words) => {
+  expect(statusOf(liveHost('a', { others, silentSince: NOW - 60_000 }), [], NOW)[1]).toBe(
+    `${words}; last seen 07:11:00`,
+  )
+})
+
+it('gives a wait its age, its end and its limit', () => {
+  const wait = {
+    key: '',
+    reason: say('wait.node'),
+    on: ['a'],
+    endsWhen: say('wait.node.ends'),
+    limitMs: 300_000,
+    atLimit: 'ask',
+    since: NOW - 12_000,
+  } as const
+  expect(statusOf(liveHost('a'), [{ ...wait, on: ['a'] }], NOW)[1]).toBe(
+    "waiting 12 s: its Node isn't Ready yet; ends when it's Ready; asks you after 5 min",
+  )
+})
+
+it('finds the nearest name', () => expect(nearest('node-9', ['spare-9', 'node-3', 'n'])).toBe('node-3'))

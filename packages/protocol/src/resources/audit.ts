@@ -1,0 +1,71 @@
+import * as z from 'zod'
+import { ClusterNameSchema, NameSchema, TimeSchema } from '../ids.ts'
+import { EventSeqSchema } from './event.ts'
+import { ListQuerySchema } from './list-query.ts'
+
+/** One line of the audit log. A request has two: before anything is done for it, and how it ended. */
+export const AuditEntrySchema = z
+  .strictObject({
+    seq: z.int(),
+    at: TimeSchema,
+    who: z.string(),
+    token: z.string().describe('its id'),
+    via: z.enum(['api', 'page']),
+    from: z.string(),
+    what: z.string().describe('the name of the route, such as forecast.approve'),
+    on: z.string().describe('what its path names, or the name in its body'),
+    cluster: z.string().nullable(),
+    plan: z.string().nullable(),
+    hash: z.string().nullable().describe('of that plan'),
+    outcome: z.enum(['asked', 'done', 'refused']),
+    of: z.int().nullable().describe('the line in which it was asked for; null: this one, or refused before'),
+    why: z.string().nullable().describe('why it was refused'),
+    before: z.string().describe('the digest of the line before; empty for the first'),
+    digest: z.string().describe('SHA-256 of all other fields, as JSON with sorted keys and no spaces'),
+  })
+  .meta({ id: 'AuditEntry' })
+/** See {@link AuditEntrySchema}. */
+export type AuditEntry = z.infer<typeof AuditEntrySchema>
+
+/** Query of GET …/audit. */
+export const AuditQuerySchema = ListQuerySchema.extend({
+  after: EventSeqSchema.meta({ type: 'integer', format: 'int64' })
+    .optional()
+    .describe('only after this `seq`'),
+  since: EventSeqSchema.meta({ type: 'integer', format: 'int64' })
+    .optional()
+    .describe('only from this time on'),
+})
+
+/** Query of GET …/log. */
+export const LogQuerySchema = z.strictObject({
+  before: z
+    .string()
+    .regex(/^\d{1,15}-\d{1,15}$/)
+    .optional()
+    .describe('`earlier` of the page before'),
+  by: z.enum(['people', 'drover']).optional(),
+  cluster: ClusterNameSchema.optional(),
+  host: NameSchema.optional(),
+})
+
+/** What people and Drover did, newest first, a hundred at a time. */
+export const LogSchema = z
+  .strictObject({
+    entries: z.array(
+      z.strictObject({
+        id: z.string(),
+        at: TimeSchema,
+        who: z.string().nullable().describe('null: Drover'),
+        from: z.string().nullable(),
+        text: z.string(),
+        cluster: z.string().nullable(),
+        forecast: z.string().nullable(),
+        refused: z.string().nullable().describe('why'),
+      }),
+    ),
+    earlier: z.string().nullable(),
+  })
+  .meta({ id: 'Log' })
+/** One line of {@link LogSchema}. */
+export type LogEntry = z.infer<typeof LogSchema>['entries'][number]

@@ -1,0 +1,107 @@
+import * as z from 'zod'
+import { TimeSchema } from '../ids.ts'
+import { SaidSchema } from '../said.ts'
+import { EventSeqSchema } from './event.ts'
+import { FindingSchema, WaitSchema } from './forecast.ts'
+import { RunSchema } from './run.ts'
+
+const LiveClusterSchema = z
+  .strictObject({
+    name: z.string(),
+    datastore: z.enum(['sqlite', 'etcd']),
+    createdAt: TimeSchema,
+    votes: z
+      .strictObject({ of: z.int(), up: z.int(), needed: z.int() })
+      .describe('a server that a run is working on counts as up; of 0: none has started yet'),
+    restorePoint: TimeSchema.nullable().describe('of the newest snapshot that a restore would accept'),
+    snapshotDueAt: TimeSchema.nullable().describe(
+      'when its first snapshot was due; null: it has no schedule',
+    ),
+    nextSnapshots: z.array(z.strictObject({ host: z.string(), at: TimeSchema })),
+    run: z
+      .strictObject({
+        id: z.string(),
+        forecast: z.string(),
+        state: RunSchema.shape.state,
+        said: SaidSchema.nullable(),
+        done: z.int(),
+        planned: z.int(),
+        startedAt: TimeSchema,
+      })
+      .nullable()
+      .describe('its last run, unless that is over and needs nobody'),
+    pending: z
+      .strictObject({ forecast: z.string(), does: z.array(SaidSchema), since: TimeSchema })
+      .nullable()
+      .describe('a plan that is waiting for approval'),
+    waits: z.array(WaitSchema),
+    findings: z.array(FindingSchema),
+  })
+  .meta({ id: 'LiveCluster' })
+/** A cluster in the live picture. */
+export type LiveCluster = z.infer<typeof LiveClusterSchema>
+
+const LiveHostSchema = z
+  .strictObject({
+    name: z.string(),
+    state: z.enum(['pending', 'active', 'suspended', 'revoked']),
+    cluster: z.string().nullable(),
+    role: z.enum(['server', 'agent']).nullable(),
+    member: z.enum(['voter', 'learner']).nullable(),
+    leads: z.boolean(),
+    enrolledAt: TimeSchema,
+    silentSince: TimeSchema.nullable().describe('null: its Drover agent is connected'),
+    others: z
+      .strictObject({ node: z.enum(['ready', 'notReady']).nullable(), reached: z.boolean().nullable() })
+      .describe('what servers that are heard from say of its Node, and of its etcd member'),
+    k3s: z.string().nullable().describe('state of the service'),
+    fatal: z.string().nullable().describe("its last fatal line, while it isn't running"),
+    does: SaidSchema.nullable().describe('the step that it is working on'),
+    findings: z.array(SaidSchema),
+    ip: z.string(),
+    via: z.string().nullable().describe('its default gateway'),
+    from: z.string().nullable().describe('the address that it connects from'),
+    site: z.string().nullable().describe('its label site'),
+    cpus: z.int(),
+    memoryMb: z.int(),
+    freeMb: z.int(),
+    os: z.string(),
+    kernel: z.string(),
+    arch: z.string(),
+    version: z.string().nullable().describe('of k3s'),
+    agent: z.string().describe('version of its Drover agent'),
+    clockMs: z.int().nullable().describe('how far its clock is ahead; 0 below half a second'),
+    fsyncUs: z.int().nullable(),
+  })
+  .meta({ id: 'LiveHost' })
+/** A host in the live picture. */
+export type LiveHost = z.infer<typeof LiveHostSchema>
+
+/** All clusters and hosts at one moment, in short. */
+export const LiveSchema = z
+  .strictObject({
+    seq: z.int().describe('follow the changes after this one'),
+    at: TimeSchema,
+    startedAt: TimeSchema.describe('when the coordinator started: hosts take a while to reconnect'),
+    version: z.string(),
+    clusters: z.array(LiveClusterSchema),
+    hosts: z.array(LiveHostSchema),
+  })
+  .meta({ id: 'Live' })
+/** See {@link LiveSchema}. */
+export type Live = z.infer<typeof LiveSchema>
+
+/** Whole entries that have changed, and the names of those that are gone; without any, a beat. */
+export type LiveChange = {
+  readonly after: number
+  readonly seq: number
+  readonly at: number
+  readonly clusters?: readonly LiveCluster[]
+  readonly hosts?: readonly LiveHost[]
+  readonly gone?: { readonly clusters: readonly string[]; readonly hosts: readonly string[] }
+}
+
+/** Query of GET …/live/changes. */
+export const LiveQuerySchema = z.strictObject({
+  after: EventSeqSchema.meta({ type: 'integer', format: 'int64' }).describe('the `seq` of your picture'),
+})

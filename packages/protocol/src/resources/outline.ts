@@ -1,0 +1,63 @@
+import * as z from 'zod'
+import { ClusterNameSchema, ForecastIdSchema, TimeSchema } from '../ids.ts'
+import { SaidSchema } from '../said.ts'
+import { ListQuerySchema } from './list-query.ts'
+import { RunSchema } from './run.ts'
+
+const ShapeSchema = z.strictObject({
+  servers: z.array(z.string()),
+  agents: z.array(z.string()),
+  datastore: z.enum(['sqlite', 'etcd']),
+  version: z.string(),
+  tolerates: z.int(),
+})
+/** What a cluster is like, before a plan or after it. */
+export type ClusterShape = z.infer<typeof ShapeSchema>
+
+/** A plan without its steps: what it does, and what became of it. */
+export const OutlineSchema = z
+  .strictObject({
+    id: ForecastIdSchema,
+    cluster: z.string(),
+    createdAt: TimeSchema,
+    createdBy: z.string(),
+    state: z
+      .enum(['waiting', 'approved', 'discarded', 'overtaken'])
+      .describe('overtaken: there is a newer plan'),
+    does: z.array(SaidSchema),
+    before: ShapeSchema.nullable().describe("null: there was no cluster, or that isn't known any more"),
+    after: ShapeSchema.nullable().describe('null: there is no cluster then'),
+    steps: z.int(),
+    right: z.enum(['operate', 'admin']).describe('what it takes to approve it'),
+    isFinal: z.boolean().describe("it restores or deletes the cluster's data"),
+    hasSpec: z.boolean().describe('its spec is kept as it was written'),
+    run: z
+      .strictObject({
+        id: z.string(),
+        state: RunSchema.shape.state,
+        approvedBy: z.string(),
+        startedAt: TimeSchema,
+        endedAt: TimeSchema.nullable(),
+      })
+      .nullable(),
+  })
+  .meta({ id: 'Outline' })
+/** See {@link OutlineSchema}. */
+export type Outline = z.infer<typeof OutlineSchema>
+
+/** Query of GET …/forecasts. */
+export const OutlinesQuerySchema = ListQuerySchema.extend({
+  cluster: ClusterNameSchema.optional().describe('only plans of this cluster'),
+  approved: z.enum(['yes']).optional().describe('only those that were approved'),
+})
+
+/** A spec as text, with what has to go with it when it is planned again. */
+export const SpecTextSchema = z
+  .strictObject({
+    text: z.string(),
+    files: z.record(z.string(), z.string()),
+    isOriginal: z.boolean().describe('false: Drover wrote it from what it has stored, without comments'),
+  })
+  .meta({ id: 'SpecText' })
+/** See {@link SpecTextSchema}. */
+export type SpecText = z.infer<typeof SpecTextSchema>

@@ -1,0 +1,50 @@
+import * as z from 'zod'
+import { ClusterNameSchema, NameSchema, TimeSchema } from '../ids.ts'
+import { TimeZoneSchema } from '../schedule/schedule.ts'
+import { WindowSchema } from '../schedule/window.ts'
+
+/** The forms in which Drover can send word. */
+export const RECEIVER_FORMS = ['webhook', 'slack', 'discord', 'ntfy', 'email'] as const
+/** See {@link RECEIVER_FORMS}. */
+export type ReceiverForm = (typeof RECEIVER_FORMS)[number]
+
+const WebAddress = z.url({ protocol: /^https?$/ })
+
+/** Body of POST /receivers. */
+export const ReceiverBodySchema = z
+  .strictObject({
+    name: NameSchema,
+    form: z.enum(RECEIVER_FORMS).default('webhook'),
+    to: z.string().max(2000).describe('a URL, or an e-mail address'),
+    cluster: ClusterNameSchema.optional().describe('only what concerns this cluster'),
+    quiet: WindowSchema.optional().describe('hours in which only what is lost is told, such as 22:00-07:00'),
+    timeZone: TimeZoneSchema.default('UTC'),
+  })
+  .refine(({ form, to }) => (form === 'email' ? z.email() : WebAddress).safeParse(to).success, {
+    path: ['to'],
+    message: 'must be an http:// or https:// URL, or for the form email an e-mail address',
+  })
+/** See {@link ReceiverBodySchema}. */
+export type ReceiverBody = z.infer<typeof ReceiverBodySchema>
+
+/** Where Drover sends word; never the path of its URL, which is a secret. */
+export const ReceiverSchema = z
+  .strictObject({
+    name: z.string(),
+    form: z.enum(RECEIVER_FORMS),
+    at: z.string().describe('the host of its URL, or its e-mail address'),
+    cluster: z.string().nullable(),
+    quiet: z.string().nullable(),
+    timeZone: z.string(),
+    sentAt: TimeSchema.nullable().describe('when a message last arrived'),
+    failure: z.string().nullable().describe("why the last one didn't"),
+  })
+  .meta({ id: 'Receiver' })
+/** See {@link ReceiverSchema}. */
+export type Receiver = z.infer<typeof ReceiverSchema>
+
+/** Answer of POST /receivers, shown once. */
+export const NewReceiverSchema = z.strictObject({
+  receiver: ReceiverSchema,
+  secret: z.string().describe('the key of the signatures'),
+})

@@ -1,0 +1,41 @@
+import * as z from 'zod'
+import { TimeSchema } from '../ids.ts'
+import { API_ROLES } from '../roles.ts'
+
+/** Body of POST /session-links. */
+export const SessionLinkBodySchema = z.strictObject({
+  wall: z.boolean().default(false).describe("read-only, and doesn't end for lack of input"),
+})
+
+/** A link that signs one browser in. */
+export const SessionLinkSchema = z
+  .strictObject({
+    url: z.string(),
+    expiresAt: TimeSchema,
+    fingerprint: z.string().describe("SHA-256 of the coordinator's certificate, as browsers show it"),
+  })
+  .meta({ id: 'SessionLink' })
+
+/** Body of POST /session: what follows the # of a link. */
+export const SignInBodySchema = z.strictObject({ link: z.string().max(100) })
+
+/** Who is signed in to the web page, and until when. */
+export const SessionSchema = z
+  .strictObject({
+    who: z.string(),
+    role: z.enum(API_ROLES),
+    cluster: z.string().nullable().describe('the only cluster it is for; null: all'),
+    wall: z.boolean(),
+    since: TimeSchema,
+    idleAt: TimeSchema.nullable().describe('when it ends without further input'),
+    endsAt: TimeSchema,
+  })
+  .meta({ id: 'Session' })
+/** See {@link SessionSchema}. */
+export type Session = z.infer<typeof SessionSchema>
+
+/** Answer of POST /session. */
+export const SignedInSchema = z.strictObject({
+  session: SessionSchema,
+  key: z.string().describe('goes with every request as X-Drover-Key, beside the cookie'),
+})

@@ -1,0 +1,20 @@
+/** A time span for people: 4 s, 3 min, 2 h, 5 d. */
+export const span = (ms: number): string => {
+  const seconds = Math.max(0, Math.round(ms / 1000))
+  if (seconds < 120) return `${String(seconds)} s`
+  if (seconds < 7200) return `${String(Math.round(seconds / 60))} min`
+  return seconds < 172_800
+    ? `${String(Math.round(seconds / 3600))} h`
+    : `${String(Math.round(seconds / 86_400))} d`
+}
+
+/** 1 server, 2 servers. */
+export const count = (number: number, noun: string): string =>
+  `${number.toLocaleString('en')} ${noun}${number === 1 ? '' : 's'}`
+
+/** a, b and c. */
+export const listed = (parts: readonly string[]): string =>
+  parts.length < 2 ? parts.join('') : `${parts.slice(0, -1).join(', ')} and ${parts.at(-1) ?? ''}`
+
+/** A phrase as a sentence. */
+export const asSentence = (text: string): string => (/[.?]$/.test(text) ? text : `${text}.`)

@@ -1,0 +1,13 @@
+import { expect, it } from 'vitest'
+import { deedText } from './deeds.ts'
+
+it.each([
+  ['host.approve', 'a', 'done', 'let a in'],
+  ['forecast.approve', '$&', 'done', 'approved plan $&'],
+  ['run.cancel', 'r', 'refused', 'tried to stop r'],
+  ['access.make', 'ben', 'asked', 'asked to create an API token for ben'],
+  ['access.make', '', 'done', 'created an API token'],
+  ['of.a-newer-version', 'x', 'done', 'called of.a-newer-version x'],
+] as const)('%s %s %s', (...[what, on, outcome, words]) =>
+  expect(deedText({ what, on, outcome })).toBe(words),
+)

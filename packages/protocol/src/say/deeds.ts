@@ -1,0 +1,72 @@
+import type { AuditEntry } from '../resources/audit.ts'
+import type { RouteName, ROUTES } from '../routes/table.ts'
+
+/** Routes that change something, or give a secret away, and that people call. */
+type Recorded = {
+  [K in RouteName]: (typeof ROUTES)[K] extends
+    | { readonly right: 'ticket' }
+    | { readonly method: 'GET'; readonly right: 'public' | 'read' }
+    ? never
+    : K
+}[RouteName]
+
+/** What somebody does by each, with `#` for what it names; null: not worth a line of the audit log. */
+export const DEEDS: Readonly<Record<Recorded, string | null>> = {
+  'host.approve': 'let # in',
+  'host.remove': 'remove the host #',
+  'host.replace': 'plan to replace #',
+  'cluster.check-network': 'check the network of #',
+  'cluster.forecast': 'plan a spec for #',
+  'cluster.adopt': 'write a spec from the running k3s of #',
+  'cluster.delete': 'plan to delete #',
+  'cluster.rotate': 'plan a rotation for #',
+  'cluster.kubeconfig': 'request the kubeconfig of #',
+  'forecast.approve': 'approve plan #',
+  'forecast.discard': 'discard plan #',
+  'run.cancel': 'stop #',
+  'run.pause': 'pause #',
+  'run.resume': 'resume #',
+  'run.retry': 'retry #',
+  'run.dialled': 'report ports that were reached for #',
+  'token.make': 'create an install line',
+  'token.revoke': 'end the token #',
+  'access.make': 'create an API token for #',
+  'access.rotate': 'replace their own token',
+  'access.end': 'end their own token',
+  'artifact.import': 'import the file #',
+  'artifact.remove': 'remove the file #',
+  'snapshot.take': 'take a snapshot of #',
+  'snapshot.delete': 'plan to delete the snapshot #',
+  'snapshot.restore': 'plan to restore #',
+  'copy.download': 'download the snapshot #',
+  'copy.delete': 'delete the copy of #',
+  'receiver.add': 'add the receiver #',
+  'receiver.test': 'test the receiver #',
+  'receiver.remove': 'remove the receiver #',
+  'session.link': 'create a link to the web page',
+  'session.begin': 'sign in',
+  'session.input': null,
+  'session.end': 'sign out',
+}
+
+/** The words for a route; null for one that isn't recorded. */
+export const deedOf = (route: string): string | null =>
+  Object.hasOwn(DEEDS, route) ? DEEDS[route as Recorded] : null
+
+const PAST: Readonly<Record<string, string>> = {
+  let: 'let',
+  plan: 'planned',
+  retry: 'retried',
+  stop: 'stopped',
+  take: 'took',
+  write: 'wrote',
+}
+
+/** What a line of the audit log tells, in words: `approved plan …`, `tried to approve plan …`. */
+export const deedText = ({ what, on, outcome }: Pick<AuditEntry, 'what' | 'on' | 'outcome'>): string => {
+  const deed = (deedOf(what) ?? `call ${what} #`).replace(/(?: for)? #/, (place) =>
+    on === '' ? '' : `${place.slice(0, -1)}${on}`,
+  )
+  if (outcome !== 'done') return `${outcome === 'asked' ? 'asked' : 'tried'} to ${deed}`
+  return deed.replace(/^\w+/, (verb) => PAST[verb] ?? `${verb.replace(/e$/, '')}ed`)
+}

@@ -1,0 +1,16 @@
+/** What a plan does to its cluster; each goes on from «this plan». */
+export const OUTLINE_SENTENCES = {
+  'outline.create': 'creates {cluster} with {hosts}',
+  'outline.delete': 'deletes {cluster} with all its data',
+  'outline.release': 'lets go of {cluster}, whose k3s keeps running',
+  'outline.restore': 'restores {cluster} from snapshot {snapshot}',
+  'outline.delete-snapshot': 'deletes snapshot {snapshot}',
+  'outline.rotate': 'replaces {what}',
+  'outline.add': 'adds {hosts}',
+  'outline.remove': 'removes {hosts}',
+  'outline.to-etcd': 'moves the data to etcd',
+  'outline.version': 'takes k3s from {from} to {to}',
+  'outline.spec': 'changes {fields}',
+  'outline.repair': 'makes the hosts match the spec',
+  'outline.nothing': 'changes nothing',
+} as const

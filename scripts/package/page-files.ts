@@ -1,0 +1,65 @@
+import { createHash } from 'node:crypto'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { basename, join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { SENTENCES } from '@drover/protocol'
+import { isForPage, ROUTES } from '@drover/protocol/routes'
+import { build, type Plugin } from 'esbuild'
+
+const SOURCES = fileURLToPath(new URL('../../packages/dashboard/src', import.meta.url))
+
+const CALLS = Object.entries(ROUTES)
+  .filter(([name]) => isForPage(name) || name === 'session.begin')
+  .map(([name, { method, path, right }]) => [name, { method, path, right }] as const)
+
+/** Sentences of events and of choices, which reach the page as text or not at all. */
+const NOT_SHOWN = /^(?:role|chosen|address|unfit|order|schedule|token|cluster|snapshot|log|port)\./
+
+const shownSentences: Plugin = {
+  name: 'shown-sentences',
+  setup: (bundler) => {
+    const shown = Object.fromEntries(Object.entries(SENTENCES).filter(([code]) => !NOT_SHOWN.test(code)))
+    bundler.onLoad({ filter: /say\/sentences\.ts$/ }, () => ({
+      contents: `export const SENTENCES = ${JSON.stringify(shown)}`,
+    }))
+  },
+}
+
+/** The files of the web page, by name: the document, and what it loads, each with its hash in its name. */
+export const pageFiles = async (): Promise<ReadonlyMap<string, Uint8Array>> => {
+  const { outputFiles } = await build({
+    plugins: [shownSentences],
+    entryPoints: ['main.tsx', 'styles/page.css', 'icon.svg'].map((name) => join(SOURCES, name)),
+    loader: { '.svg': 'copy' },
+    entryNames: '[name]',
+    outdir: 'page',
+    define: { PAGE_CALLS: JSON.stringify(Object.fromEntries(CALLS)) },
+    write: false,
+    bundle: true,
+    minify: true,
+    format: 'esm',
+    jsx: 'automatic',
+    jsxImportSource: 'preact',
+    charset: 'utf8',
+    legalComments: 'none',
+    logLevel: 'error',
+  })
+  const loaded = outputFiles.map(({ path, contents }) => {
+    const [name, hash] = [basename(path), createHash('sha256').update(contents).digest('hex').slice(0, 12)]
+    return { name, hashed: name.replace('.', `-${hash}.`), contents }
+  })
+  const document = loaded.reduce(
+    (text, { name, hashed }) => text.replace(`/page/${name}`, `/page/${hashed}`),
+    readFileSync(join(SOURCES, 'index.html'), 'utf8'),
+  )
+  return new Map([
+    ['index.html', Buffer.from(document)],
+    ...loaded.map(({ hashed, contents }) => [hashed, contents] as const),
+  ])
+}
+
+/** Puts them where a coordinator with this folder of assets finds them. */
+export const layPage = async (assets: string): Promise<void> => {
+  mkdirSync(join(assets, 'page'), { recursive: true })
+  for (const [name, bytes] of await pageFiles()) writeFileSync(join(assets, 'page', name), bytes)
+}

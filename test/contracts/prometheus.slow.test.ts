@@ -1,0 +1,96 @@
+import { spawn, spawnSync } from 'node:child_process'
+import { once } from 'node:events'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { type AddressInfo, createServer } from 'node:net'
+import { fileURLToPath } from 'node:url'
+import { expect, it, onTestFinished } from 'vitest'
+import { GAUGES } from '../../packages/coordinator/src/metrics/gauges.ts'
+import { PageSite, specOf } from '../kit/page/page-site.ts'
+
+const deployed = (name: string): string => fileURLToPath(new URL(`../../deploy/${name}`, import.meta.url))
+const [RULES, BOARD] = [
+  deployed('prometheus/rules.yaml'),
+  readFileSync(deployed('grafana/drover.json'), 'utf8'),
+]
+const { panels } = JSON.parse(BOARD) as {
+  panels: readonly { title: string; targets: readonly [{ expr: string }] }[]
+}
+
+const freePort = async (): Promise<number> => {
+  const server = createServer().listen(0, '127.0.0.1')
+  await once(server, 'listening')
+  const { port } = server.address() as AddressInfo
+  await once(server.close(), 'close')
+  return port
+}
+
+/** A Prometheus with the rules, which scrapes a site as the guide says; gives a way to ask it. */
+const scrape = async (site: PageSite) => {
+  const [{ root }, address] = [site.coordinator, `127.0.0.1:${String(await freePort())}`]
+  const job = {
+    job_name: 'drover',
+    scheme: 'https',
+    authorization: { credentials: await site.coordinator.token('viewer') },
+    tls_config: { ca_file: site.coordinator.context.home.tlsCertificate },
+    static_configs: [{ targets: [new URL(site.url).host] }],
+  }
+  const global = { scrape_interval: '1s', evaluation_interval: '1s' }
+  writeFileSync(
+    `${root}/prometheus.yml`,
+    JSON.stringify({ global, rule_files: [RULES], scrape_configs: [job] }),
+  )
+  const child = spawn(
+    'prometheus',
+    [
+      `--config.file=${root}/prometheus.yml`,
+      `--storage.tsdb.path=${root}/tsdb`,
+      `--web.listen-address=${address}`,
+    ],
+    { stdio: 'ignore' },
+  )
+  onTestFinished(async () => void (child.kill('SIGKILL'), await once(child, 'exit')))
+  return async (query: string): Promise<readonly { metric: Record<string, string> }[]> => {
+    const answer = await fetch(`http://${address}/api/v1/query?query=${encodeURIComponent(query)}`)
+    if (!answer.ok) throw new Error(await answer.text())
+    return ((await answer.json()) as { data: { result: [] } }).data.result
+  }
+}
+
+it('board and rules only name metrics that there are', () => {
+  const named = `${BOARD}${readFileSync(RULES, 'utf8')}`.match(/drover_\w+/g) ?? []
+  expect([named.length > 20, named.filter((name) => !Object.hasOwn(GAUGES, name))]).toEqual([true, []])
+})
+
+it.skipIf(spawnSync('prometheus', ['--version']).error !== undefined)(
+  'Prometheus takes metrics and rules, answers the panels, and notices a dead server',
+  async () => {
+    const site = await PageSite.open(Date.now())
+    onTestFinished(() => site.close())
+    await site.enrol(5)
+    await (await site.plan(specOf('node-1', 'node-2', 'node-3'))).approve()
+    await site.until()
+    await site.ask('POST /api/v1/clusters/home/snapshots')
+    for (const seconds of [1, 1, 1]) await site.pass(seconds)
+    const lint = spawnSync('promtool', ['check', 'metrics'], {
+      input: (await site.ask('GET /metrics')).text,
+      encoding: 'utf8',
+    })
+    expect([lint.status, lint.stdout + lint.stderr]).toEqual([0, ''])
+    const ask = await scrape(site)
+    const alerts = async (): Promise<unknown> =>
+      (await ask('ALERTS')).map(({ metric }) => String(metric['alertname'])).toSorted()
+    await expect.poll(() => ask('up == 1'), { timeout: 60_000 }).toHaveLength(1)
+    await expect.poll(alerts).toEqual([])
+    await site.pullPlug('node-2')
+    await expect.poll(alerts).toEqual(['DroverHostsAway', 'DroverServerLost'])
+    const empty = []
+    for (const { title, targets } of panels)
+      if ((await ask(targets[0].expr.replaceAll('$cluster', 'home'))).length === 0) empty.push(title)
+    // Scripted hosts tell nothing of these.
+    expect(empty).toEqual([
+      'First certificate ends in',
+      "etcd's share of its quota",
+      'Round trips between servers',
+    ])
+  },
+)

@@ -1,0 +1,70 @@
+import type { Live, LiveCluster, LiveHost } from '@drover/protocol'
+
+/** When the pictures of tests are made: 07:12 UTC. */
+export const NOON = Date.UTC(2026, 11, 14, 7, 12)
+
+/** An idle agent of `home`. */
+export const liveHost = (name: string, patch: Partial<LiveHost> = {}): LiveHost => ({
+  name,
+  state: 'active',
+  cluster: 'home',
+  role: 'agent',
+  member: null,
+  leads: false,
+  enrolledAt: 0,
+  silentSince: null,
+  others: { node: 'ready', reached: null },
+  k3s: 'active',
+  fatal: null,
+  does: null,
+  findings: [],
+  ip: '10.0.0.11',
+  via: '10.0.0.1',
+  from: null,
+  site: null,
+  cpus: 4,
+  memoryMb: 8_192,
+  freeMb: 60_000,
+  os: 'Debian 12',
+  kernel: '6.1',
+  arch: 'amd64',
+  version: 'v1.36.2+k3s1',
+  agent: '0.1.0',
+  clockMs: 0,
+  fsyncUs: 1_000,
+  ...patch,
+})
+
+/** A voter of `home`. */
+export const liveServer = (name: string, patch: Partial<LiveHost> = {}): LiveHost =>
+  liveHost(name, { role: 'server', member: 'voter', others: { node: 'ready', reached: true }, ...patch })
+
+/** `home` with three servers that vote, and a snapshot of an hour ago. */
+export const liveCluster = (patch: Partial<LiveCluster> = {}): LiveCluster => ({
+  name: 'home',
+  datastore: 'etcd',
+  createdAt: 0,
+  votes: { of: 3, up: 3, needed: 2 },
+  restorePoint: NOON - 3_600_000,
+  snapshotDueAt: 0,
+  nextSnapshots: [],
+  run: null,
+  pending: null,
+  waits: [],
+  findings: [],
+  ...patch,
+})
+
+/** A picture of `home` with the servers s1 to s3; these hosts are there too, or instead. */
+export const buildLive = (cluster: Partial<LiveCluster> = {}, hosts: readonly LiveHost[] = []): Live => ({
+  seq: 1,
+  at: NOON,
+  startedAt: 0,
+  version: '0.1.0',
+  clusters: [liveCluster(cluster)],
+  hosts: [
+    ...new Map(
+      [...['s1', 's2', 's3'].map((name) => liveServer(name)), ...hosts].map((host) => [host.name, host]),
+    ).values(),
+  ],
+})

@@ -1,0 +1,27 @@
+import { call, type TestCall } from './call.ts'
+import type { TestCoordinator } from './coordinator.ts'
+
+/** The secret of a new link to the web page. */
+export const linkFor = async (coordinator: TestCoordinator, token: string, wall = false): Promise<string> =>
+  new URL(
+    String((await call(coordinator, 'POST /api/v1/session-links', { token, body: { wall } })).json['url']),
+  ).hash.slice(1)
+
+/** Signs in as the web page does; gives what that sends with each request. */
+export const signIn = async (
+  coordinator: TestCoordinator,
+  token: string,
+  wall = false,
+): Promise<Required<Pick<TestCall, 'headers'>>> => {
+  const { json, headers } = await call(coordinator, 'POST /api/v1/session', {
+    body: { link: await linkFor(coordinator, token, wall) },
+  })
+  const [cookie = ''] = String(headers['set-cookie']).split(';')
+  return {
+    headers: {
+      cookie: `other=1; ${cookie}`,
+      'x-drover-key': String(json['key']),
+      'sec-fetch-site': 'same-origin',
+    },
+  }
+}

@@ -1,0 +1,166 @@
+import { mkdtempSync, rmSync } from 'node:fs'
+import type { AddressInfo } from 'node:net'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import type { BrowserContext, Page } from 'puppeteer-core'
+import { layPage } from '../../../scripts/package/page-files.ts'
+import { call, type TestAnswer } from '../coordinator/call.ts'
+import { createTestClock } from '../coordinator/clock.ts'
+import { startTestCoordinator, type TestCoordinator } from '../coordinator/coordinator.ts'
+import { connectSite, driveUntil, runState, type Site, SMALL } from '../coordinator/drive.ts'
+import {
+  cutHost,
+  enrolHost,
+  makeScriptedHost,
+  type ScriptedHost,
+  type ScriptedNodes,
+  work,
+} from '../coordinator/scripted-host.ts'
+import { linkFor } from '../coordinator/sign-in.ts'
+import { sees } from './browser.ts'
+
+/** The spec of `home` with these servers, and node-4 and node-5 as agents. */
+export const specOf = (...servers: readonly string[]): string =>
+  SMALL.replace('{ select: { role: server } }', `{ names: [${servers.join(', ')}] }`)
+    .replace('{ select: { role: worker } }', '{ names: [node-4, node-5] }')
+    .replace(
+      'snapshots: false',
+      'firewall:\n  admins: [10.0.0.0/28]\n  expose:\n    - { ports: [80, 443], to: anyone, on: agents }',
+    )
+
+/**
+ * A coordinator that serves the web page on this machine, with scripted hosts; its clock stands until it is
+ * told.
+ */
+export class PageSite {
+  readonly hosts: ScriptedHost[] = []
+  readonly nodes: ScriptedNodes = {}
+  /** What pages have thrown, or logged as an error. */
+  readonly errors: string[] = []
+  coordinator: TestCoordinator
+  token = ''
+  #port = 0
+  readonly #assets: string
+
+  private constructor(coordinator: TestCoordinator, assets: string) {
+    this.coordinator = coordinator
+    this.#assets = assets
+  }
+
+  /** One without hosts, whose admin is anna. */
+  static async open(now?: number): Promise<PageSite> {
+    const assetsFolder = mkdtempSync(join(tmpdir(), 'drover-page-'))
+    await layPage(assetsFolder)
+    const site = new PageSite(
+      await startTestCoordinator({ assetsFolder, clock: createTestClock(now) }),
+      assetsFolder,
+    )
+    site.token = await site.coordinator.token('admin', { owner: 'anna', expiresAt: Number.MAX_SAFE_INTEGER })
+    await site.#listen()
+    return site
+  }
+
+  async #listen(): Promise<void> {
+    await this.coordinator.app.listen({ host: '127.0.0.1', port: this.#port })
+    this.#port = (this.coordinator.app.server.address() as AddressInfo).port
+  }
+
+  get #site(): Site {
+    return { hosts: this.hosts as unknown as Site['hosts'], nodes: this.nodes }
+  }
+
+  get url(): string {
+    return `https://127.0.0.1:${String(this.#port)}`
+  }
+
+  /** Adds hosts up to node-N. */
+  async enrol(upTo: number): Promise<void> {
+    for (let at = this.hosts.length + 1; at <= upTo; at += 1) {
+      const host = makeScriptedHost({
+        name: `node-${String(at)}`,
+        ip: `10.0.${String((at + 10) >> 8)}.${String((at + 10) & 255)}`,
+      })
+      this.hosts.push({ ...host, snapshotsFrom: this.coordinator.clock.now() })
+      await enrolHost(this.coordinator, host)
+    }
+    // Enrolling leaves tokens that end within a day, and would be named for that.
+    await this.coordinator.context.db.deleteFrom('api_token').where('owner', '=', 'operator-person').execute()
+  }
+
+  ask(line: Parameters<typeof call>[1], body?: object): Promise<TestAnswer> {
+    return call(this.coordinator, line, { token: this.token, body })
+  }
+
+  /** Plans a spec; gives the path of that plan, and how to approve it. */
+  async plan(spec: string): Promise<{ readonly path: string; readonly approve: () => Promise<TestAnswer> }> {
+    this.coordinator.clock.advance(1)
+    const { json, text } = await this.ask('POST /api/v1/clusters/home/forecast', { spec })
+    const id = json['id']
+    if (typeof id !== 'string') throw new Error(text)
+    return {
+      path: `/c/home/plan/${id}`,
+      approve: () => this.ask(`POST /api/v1/forecasts/${id}/approve`, { hash: json['hash'] }),
+    }
+  }
+
+  /** Lets the hosts work until the run of `home` is in this state. */
+  until(state = 'done'): Promise<void> {
+    return driveUntil(this.coordinator, this.#site, {
+      until: () => runState(this.coordinator) === state,
+      most: 200,
+    })
+  }
+
+  /** So many seconds pass, the hosts do what came, and the coordinator plans. */
+  async pass(seconds: number): Promise<void> {
+    this.coordinator.clock.advance(seconds * 1_000)
+    for (const host of this.hosts) await work(this.coordinator, host, this.nodes)
+    await this.coordinator.plan()
+  }
+
+  /** A host loses its power, and the others notice. */
+  async pullPlug(name: string): Promise<void> {
+    const alive = this.hosts.filter((host) => host.name !== name)
+    for (const host of this.hosts) if (!alive.includes(host)) await cutHost(this.coordinator, host)
+    for (const host of alive)
+      Object.assign(host.facts, { peers: alive.map(({ ip }) => ip.replaceAll('.', '')) })
+    Object.assign(this.nodes[name] ?? {}, { ready: false })
+    await this.pass(60)
+  }
+
+  /** Starts the coordinator again after its `stop`, at the same address. */
+  async start(): Promise<void> {
+    const { root, clock } = this.coordinator
+    this.coordinator = await startTestCoordinator({ root, clock, assetsFolder: this.#assets })
+    await connectSite(this.coordinator, this.#site)
+    await this.#listen()
+  }
+
+  /** A new tab at a path. */
+  async tab(browser: Pick<BrowserContext, 'newPage'>, path: string): Promise<Page> {
+    const page = await browser.newPage()
+    page.on('pageerror', (error) => void this.errors.push(String(error)))
+    page.on(
+      'console',
+      (line) =>
+        void (
+          line.type() === 'error' &&
+          !line.text().startsWith('Failed to load') &&
+          this.errors.push(line.text())
+        ),
+    )
+    await page.goto(this.url + path)
+    await sees(page, /./)
+    return page
+  }
+
+  /** A new tab, by a link of `drover open`. */
+  async signIn(browser: Pick<BrowserContext, 'newPage'>, token = this.token): Promise<Page> {
+    return this.tab(browser, `/sign-in#${await linkFor(this.coordinator, token)}`)
+  }
+
+  async close(): Promise<void> {
+    await this.coordinator.remove()
+    rmSync(this.#assets, { recursive: true })
+  }
+}

@@ -1,0 +1,52 @@
+import type { Page } from 'puppeteer-core'
+import { press, sees } from './browser.ts'
+import { type PageSite, specOf } from './page-site.ts'
+
+/** Takes a site through its life, and calls back on each screen once that is drawn. */
+export const visitScreens = async (
+  site: PageSite,
+  page: Page,
+  onScreen: (name: string) => Promise<void>,
+): Promise<void> => {
+  const show = async (name: string, path: string | null, words: RegExp): Promise<void> => {
+    if (path !== null) await page.goto(site.url + path)
+    await sees(page, words, 'main')
+    await onScreen(name)
+  }
+  await show('empty', '/', /No hosts yet/)
+  await page.goto(`${site.url}/add`)
+  await sees(page, /Create an install line/)
+  await press(page, /Create line/)
+  await sees(page, /Run this install line/)
+  await site.enrol(6)
+  await show('add', null, /node-6.*\w{4} \w{4}/)
+  await show('new', '/new', /Take over/)
+  await (await site.plan(specOf('node-1'))).approve()
+  await site.until()
+  const grown = await site.plan(specOf('node-1', 'node-2', 'node-3'))
+  await show('plan', grown.path, /Approve \d+ steps/)
+  await grown.approve()
+  for (let round = 0; round < 11; round += 1) await site.pass(14 + (round % 3) * 5)
+  await show('run', null, /steps are done.*Duration/)
+  await site.until()
+  await site.ask('POST /api/v1/clusters/home/snapshots')
+  for (const seconds of [1, 1, 600, 1]) await site.pass(seconds)
+  await show('cluster', '/c/home?if=node-1', /If node-1 died.*adds 2 servers/)
+  await show('snapshots', '/c/home/snapshots', /Plan a restore/)
+  await show('ports', '/c/home/ports', /Port 6443 is/)
+  await show('spec', '/c/home/spec', /Earlier/)
+  await show('host', '/h/node-3', /If it died.*Fingerprint/)
+  await show('log', '/log', /approved plan/)
+  await site.enrol(16)
+  await site.pullPlug('node-2')
+  await show('dead-server', '/c/home', /node-2 has been down.*Since then/)
+  await show('fleet', '/', /16 hosts/)
+  await show('hosts', '/hosts?differs=free', /node-16/)
+  await page.setOfflineMode(true)
+  await show('stale', null, /offline since/)
+  await page.setOfflineMode(false)
+  await sees(page, /Live/, '.bar')
+  await press(page, /^anna$/)
+  await press(page, /Sign out/)
+  await show('sign-in', null, /Sign in from a terminal/)
+}

@@ -1,0 +1,62 @@
+import { readFileSync } from 'node:fs'
+import { createRequire } from 'node:module'
+import { gzipSync } from 'node:zlib'
+import type { Page } from 'puppeteer-core'
+import { expect, it, onTestFinished } from 'vitest'
+import { pageFiles } from '../../scripts/package/page-files.ts'
+import { hasNoBrowser, inPage, openBrowser } from '../kit/page/browser.ts'
+import { PageSite } from '../kit/page/page-site.ts'
+import { visitScreens } from '../kit/page/screens.ts'
+
+const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8')
+const VIOLATIONS =
+  'axe.run({ preload: false }).then(({ violations }) => violations.map(({ id, nodes }) => `${id} at ${nodes[0].html.slice(0, 120)}`))'
+const SIDEWAYS = 'document.documentElement.scrollWidth > document.documentElement.clientWidth'
+
+/** 320 px is also what is left of 1,280 at 400 % zoom. */
+const VIEWS = [
+  [1_280, 'light', 'none'],
+  [320, 'dark', 'none'],
+  [1_280, 'dark', 'active'],
+] as const
+
+const faultsOn = async (page: Page): Promise<readonly string[]> => {
+  const [faults, session] = [[] as string[], await page.createCDPSession()]
+  if (await inPage<boolean>(page, "typeof axe === 'undefined'")) await page.evaluate(AXE)
+  for (const [width, scheme, forced] of VIEWS) {
+    await page.setViewport({ width, height: 720 })
+    const features = [
+      { name: 'prefers-color-scheme', value: scheme },
+      { name: 'forced-colors', value: forced },
+    ]
+    await session.send('Emulation.setEmulatedMedia', { features })
+    const found = [
+      ...(await inPage<string[]>(page, VIOLATIONS)),
+      ...((await inPage<boolean>(page, SIDEWAYS)) ? ['scrolls sideways'] : []),
+    ]
+    faults.push(...found.map((fault) => `${String(width)} px, ${scheme}, forced ${forced}: ${fault}`))
+  }
+  return faults
+}
+
+it('all that the page loads is at most 60 kB', async () => {
+  expect(
+    [...(await pageFiles()).values()].reduce((sum, bytes) => sum + gzipSync(bytes, { level: 9 }).length, 0),
+  ).toBeLessThanOrEqual(60_000)
+})
+
+it.skipIf(hasNoBrowser())(
+  'no screen has a violation by axe, or scrolls sideways: light, dark, narrow, forced colours',
+  { timeout: 400_000 },
+  async () => {
+    const [site, browser] = await Promise.all([PageSite.open(), openBrowser()])
+    onTestFinished(() => browser.close().then(() => site.close()))
+    const [page, faults] = [await site.signIn(browser), [] as string[]]
+    await visitScreens(
+      site,
+      page,
+      async (name) => void faults.push(...(await faultsOn(page)).map((fault) => `${name}, ${fault}`)),
+    )
+    expect([...faults, ...site.errors]).toEqual([])
+  },
+)

@@ -1,0 +1,24 @@
+// Draws each screen of the web page into docs/page, from a coordinator with scripted hosts.
+import { fileURLToPath } from 'node:url'
+import { inPage, openBrowser } from '../kit/page/browser.ts'
+import { PageSite } from '../kit/page/page-site.ts'
+import { visitScreens } from '../kit/page/screens.ts'
+
+const [site, browser] = await Promise.all([PageSite.open(Date.UTC(2026, 11, 14, 7)), openBrowser()])
+try {
+  const page = await site.signIn(browser)
+  await page.emulateTimezone('UTC')
+  await visitScreens(site, page, async (name) => {
+    await page.waitForNetworkIdle({ concurrency: 1, idleTime: 200 })
+    const path = fileURLToPath(new URL(`../../docs/page/${name}.png`, import.meta.url))
+    const height = await inPage<number>(
+      page,
+      "document.querySelector('main').getBoundingClientRect().bottom + scrollY",
+    )
+    await page.screenshot({ path, clip: { x: 0, y: 0, width: 1_280, height: Math.ceil(height) } })
+    process.stdout.write(`${path}\n`)
+  })
+} finally {
+  await browser.close()
+  await site.close()
+}
