@@ -85,7 +85,7 @@ const memoryAfterADay = async (page: Page, site: PageSite): Promise<Row> => {
     for (let n = 0; n < ${String(CHANGES)}; n += 1) {
       const host = { ...hosts[n % hosts.length], freeMb: n, silentSince: n % 97 ? null : at }
       channel.postMessage({ change: { after: seq + n, seq: seq + n + 1, at: at + n * 10000, hosts: [host] } })
-      await new Promise((next) => setTimeout(next))
+      if (n % 10 === 0) await new Promise((next) => setTimeout(next))
     }
   })(${text})`,
   )

@@ -12,8 +12,11 @@ const CALLS = Object.entries(ROUTES)
   .filter(([name]) => isForPage(name) || name === 'session.begin')
   .map(([name, { method, path, right }]) => [name, { method, path, right }] as const)
 
-/** Sentences of events and of choices, which reach the page as text or not at all. */
-const NOT_SHOWN = /^(?:role|chosen|address|unfit|order|schedule|token|cluster|snapshot|log|port)\./
+/**
+ * Sentences of events, which reach the page as text, and of what only the CLI shows: why a host has its role
+ * and its address, and searches of logs. They would take the page past its 60 kB.
+ */
+const NOT_SHOWN = /^(?:order|schedule|token|cluster|snapshot|role|chosen|address|unfit|log)\./
 
 const shownSentences: Plugin = {
   name: 'shown-sentences',

@@ -4,8 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { boardOf, rulesOf } from '../../packages/coordinator/src/core/planner/addons/cluster-board.ts'
-
-const hasPromtool = spawnSync('promtool', ['--version']).error === undefined
+import { hasApt, unpackPackage } from '../kit/unpack-package.ts'
 
 /** A minute each: all is well for two hours, and then no longer. */
 const turns = (series: string, before: number, after = before): object => ({
@@ -33,7 +32,7 @@ const SERIES = [
   grows(`etcd_request_duration_seconds_count${API}`, 240),
 ]
 
-it.runIf(hasPromtool)(
+it.runIf(hasApt)(
   'Prometheus fires each alert when its cause is there, and has a figure for each panel',
   () => {
     const folder = mkdtempSync(join(tmpdir(), 'drover-rules-'))
@@ -57,10 +56,14 @@ it.runIf(hasPromtool)(
     const tests = [{ interval: '1m', input_series: SERIES, promql_expr_test: asked }]
     writeFileSync(join(folder, 'rules.json'), JSON.stringify(rulesOf('home')))
     writeFileSync(join(folder, 'test.json'), JSON.stringify({ rule_files: ['rules.json'], tests }))
-    const { status, stderr } = spawnSync('promtool', ['test', 'rules', 'test.json'], {
-      cwd: folder,
-      encoding: 'utf8',
-    })
+    const { status, stderr } = spawnSync(
+      `${unpackPackage('prometheus')}/usr/bin/promtool`,
+      ['test', 'rules', 'test.json'],
+      {
+        cwd: folder,
+        encoding: 'utf8',
+      },
+    )
     expect([status, stderr]).toEqual([0, ''])
   },
 )

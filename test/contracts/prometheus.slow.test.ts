@@ -6,6 +6,7 @@ import { fileURLToPath } from 'node:url'
 import { expect, it, onTestFinished } from 'vitest'
 import { GAUGES } from '../../packages/coordinator/src/metrics/gauges.ts'
 import { PageSite, specOf } from '../kit/page/page-site.ts'
+import { hasApt, unpackPackage } from '../kit/unpack-package.ts'
 
 const deployed = (name: string): string => fileURLToPath(new URL(`../../deploy/${name}`, import.meta.url))
 const [RULES, BOARD] = [
@@ -15,6 +16,8 @@ const [RULES, BOARD] = [
 const { panels } = JSON.parse(BOARD) as {
   panels: readonly { title: string; targets: readonly [{ expr: string }] }[]
 }
+
+const programOf = (name: string): string => `${unpackPackage('prometheus')}/usr/bin/${name}`
 
 const freePort = async (): Promise<number> => {
   const server = createServer().listen(0, '127.0.0.1')
@@ -40,7 +43,7 @@ const scrape = async (site: PageSite) => {
     JSON.stringify({ global, rule_files: [RULES], scrape_configs: [job] }),
   )
   const child = spawn(
-    'prometheus',
+    programOf('prometheus'),
     [
       `--config.file=${root}/prometheus.yml`,
       `--storage.tsdb.path=${root}/tsdb`,
@@ -61,7 +64,7 @@ it('board and rules only name metrics that there are', () => {
   expect([named.length > 20, named.filter((name) => !Object.hasOwn(GAUGES, name))]).toEqual([true, []])
 })
 
-it.skipIf(spawnSync('prometheus', ['--version']).error !== undefined)(
+it.runIf(hasApt)(
   'Prometheus takes metrics and rules, answers the panels, and notices a dead server',
   async () => {
     const site = await PageSite.open(Date.now())
@@ -71,7 +74,7 @@ it.skipIf(spawnSync('prometheus', ['--version']).error !== undefined)(
     await site.until()
     await site.ask('POST /api/v1/clusters/home/snapshots')
     for (const seconds of [1, 1, 1]) await site.pass(seconds)
-    const lint = spawnSync('promtool', ['check', 'metrics'], {
+    const lint = spawnSync(programOf('promtool'), ['check', 'metrics'], {
       input: (await site.ask('GET /metrics')).text,
       encoding: 'utf8',
     })
@@ -81,16 +84,21 @@ it.skipIf(spawnSync('prometheus', ['--version']).error !== undefined)(
       (await ask('ALERTS')).map(({ metric }) => String(metric['alertname'])).toSorted()
     await expect.poll(() => ask('up == 1'), { timeout: 60_000 }).toHaveLength(1)
     await expect.poll(alerts).toEqual([])
+    const empty = new Map(panels.map(({ title, targets }) => [title, targets[0].expr]))
+    const stillEmpty = async (): Promise<readonly string[]> => {
+      for (const [title, query] of empty)
+        if ((await ask(query.replaceAll('$cluster', 'home'))).length > 0) empty.delete(title)
+      return [...empty.keys()]
+    }
+    await stillEmpty()
     await site.pullPlug('node-2')
-    await expect.poll(alerts).toEqual(['DroverHostsAway', 'DroverServerLost'])
-    const empty = []
-    for (const { title, targets } of panels)
-      if ((await ask(targets[0].expr.replaceAll('$cluster', 'home'))).length === 0) empty.push(title)
+    // It has the only snapshot too.
+    await expect.poll(alerts).toEqual(['DroverHostsAway', 'DroverRestorePointOld', 'DroverServerLost'])
+    await (await site.plan(specOf('node-1', 'node-2', 'node-3').replace('80, 443', '80'))).approve()
+    for (let round = 0; round < 2; round += 1) await site.coordinator.plan()
     // Scripted hosts tell nothing of these.
-    expect(empty).toEqual([
-      'First certificate ends in',
-      "etcd's share of its quota",
-      'Round trips between servers',
-    ])
+    await expect
+      .poll(stillEmpty)
+      .toEqual(['First certificate ends in', "etcd's share of its quota", 'Round trips between servers'])
   },
 )

@@ -1,10 +1,11 @@
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { gzipSync } from 'node:zlib'
+import { SENTENCES } from '@drover/protocol'
 import type { Page } from 'puppeteer-core'
 import { expect, it, onTestFinished } from 'vitest'
 import { pageFiles } from '../../scripts/package/page-files.ts'
-import { hasNoBrowser, inPage, openBrowser } from '../kit/page/browser.ts'
+import { hasNoBrowser, inPage, openBrowser, textOf } from '../kit/page/browser.ts'
 import { PageSite } from '../kit/page/page-site.ts'
 import { visitScreens } from '../kit/page/screens.ts'
 
@@ -20,8 +21,14 @@ const VIEWS = [
   [1_280, 'dark', 'active'],
 ] as const
 
+/** A sentence that the page doesn't have shows as its code. */
+const codesOn = async (page: Page): Promise<string[]> => {
+  const text = await textOf(page, 'main')
+  return Object.keys(SENTENCES).filter((code) => text.includes(code))
+}
+
 const faultsOn = async (page: Page): Promise<readonly string[]> => {
-  const [faults, session] = [[] as string[], await page.createCDPSession()]
+  const [faults, session] = [await codesOn(page), await page.createCDPSession()]
   if (await inPage<boolean>(page, "typeof axe === 'undefined'")) await page.evaluate(AXE)
   for (const [width, scheme, forced] of VIEWS) {
     await page.setViewport({ width, height: 720 })
@@ -46,7 +53,7 @@ it('all that the page loads is at most 60 kB', async () => {
 })
 
 it.skipIf(hasNoBrowser())(
-  'no screen has a violation by axe, or scrolls sideways: light, dark, narrow, forced colours',
+  'no screen shows a code, has a violation by axe, or scrolls sideways: light, dark, narrow, forced colours',
   { timeout: 400_000 },
   async () => {
     const [site, browser] = await Promise.all([PageSite.open(), openBrowser()])

@@ -1,15 +1,19 @@
 // Draws each screen of the web page into docs/page, from a coordinator with scripted hosts.
+import { setTimeout as wait } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { inPage, openBrowser } from '../kit/page/browser.ts'
 import { PageSite } from '../kit/page/page-site.ts'
 import { visitScreens } from '../kit/page/screens.ts'
+
+/** The picture is made anew each second, and so are the details of a screen after it. */
+const SETTLED_MS = 2_500
 
 const [site, browser] = await Promise.all([PageSite.open(Date.UTC(2026, 11, 14, 7)), openBrowser()])
 try {
   const page = await site.signIn(browser)
   await page.emulateTimezone('UTC')
   await visitScreens(site, page, async (name) => {
-    await page.waitForNetworkIdle({ concurrency: 1, idleTime: 200 })
+    await wait(SETTLED_MS)
     const path = fileURLToPath(new URL(`../../docs/page/${name}.png`, import.meta.url))
     const height = await inPage<number>(
       page,

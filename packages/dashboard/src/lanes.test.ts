@@ -4,14 +4,18 @@ import { lanes } from './lanes.ts'
 
 it('keeps the hosts that are at work where there are too many, and lets their steps run up to now', () => {
   const orders = Array.from({ length: 30 }, (_, at) =>
-    RUN.orders
-      .slice(0, 1)
-      .map((order) => ({ ...order, host: `h-${String(at)}`, createdAt: 5, endedAt: at === 29 ? null : 7 })),
+    RUN.orders.slice(0, 1).map((order) => ({
+      ...order,
+      kind: 'firewall.members' as const,
+      host: `h-${String(at)}`,
+      createdAt: 5,
+      endedAt: at === 29 ? null : 7,
+    })),
   ).flat()
   const all = lanes({ orders, waits: [] }, 50)
   expect(all).toHaveLength(12)
   expect([all[0], all.at(-1)]).toMatchObject([
-    { host: 'h-0', bars: [{ to: 7, is: 'done' }] },
+    { host: 'h-0', bars: [{ to: 7, is: 'done', label: ['firewall', ' members'] }] },
     { host: 'h-29', bars: [{ from: 5, to: 50, is: 'now' }] },
   ])
 })

@@ -5,6 +5,8 @@ import { byName, render } from '@drover/protocol/say'
 export type Bar = {
   readonly id: string
   readonly text: string
+  /** What stands on it, in parts: it shows as many as fit. */
+  readonly label: readonly string[]
   readonly from: number
   readonly to: number
   readonly is: 'now' | 'done' | 'failed' | 'wait'
@@ -23,10 +25,8 @@ const withWait = (lane: Lane, waits: RunShown['waits'], now: number): Lane => {
   const [wait, last] = [waits.find(({ on }) => on.includes(lane.host)), lane.bars.at(-1)]
   if (wait === undefined || last === undefined || last.is === 'now') return lane
   const from = Math.max(wait.since ?? 0, last.to)
-  return {
-    ...lane,
-    bars: [...lane.bars, { id: wait.key, text: render(wait.reason), from, to: now, is: 'wait' }],
-  }
+  const text = render(wait.reason)
+  return { ...lane, bars: [...lane.bars, { id: wait.key, text, label: [text], from, to: now, is: 'wait' }] }
 }
 
 /** The hosts of a run by the clock, up to a moment. */
@@ -34,9 +34,10 @@ export const lanes = ({ orders, waits }: Pick<RunShown, 'orders' | 'waits'>, now
   [...Map.groupBy(orders, ({ host }) => host)]
     .map(([host, own]) => ({
       host,
-      bars: own.map(({ id, does, createdAt, endedAt, state }): Bar => ({
+      bars: own.map(({ id, kind, does, createdAt, endedAt, state }): Bar => ({
         id,
         text: render(does),
+        label: kind.replace('k3s.', '').replace('.', '. ').split('.'),
         from: createdAt,
         to: endedAt ?? Math.max(now, createdAt),
         is: endedAt === null ? 'now' : state === 'failed' || state === 'refused' ? 'failed' : 'done',

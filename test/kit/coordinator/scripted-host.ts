@@ -49,8 +49,8 @@ export type ScriptedHost = {
   }) => 'open' | 'refused' | 'timeout' | 'unreachable' | null
   /** The print of the server token that its snapshots need; absent: some other one. */
   snapshotToken?: string
-  /** When it took its first snapshot; the others follow a ms apart. Absent: in 1970. */
-  snapshotsFrom?: number
+  /** Gives a snapshot its time and datastore; absent: they are of 1970, a ms apart, and of its present one. */
+  stamp?: (snapshot: SnapshotFact) => SnapshotFact
   /** Volumes whose data is on its own disk; absent: it doesn't tell. */
   volumes?: readonly string[]
   /** Probes that it was asked for and has answered. */
@@ -320,7 +320,6 @@ const snapshotOf = (
     readonly cluster: string
     readonly incarnation: number
     readonly at: number
-    readonly from: number
     readonly token: string
     readonly datastore: SnapshotFact['datastore']
   },
@@ -329,7 +328,7 @@ const snapshotOf = (
   cluster: ClusterNameSchema.parse(about.cluster),
   incarnation: about.incarnation,
   datastore: about.datastore,
-  at: about.from + about.at,
+  at: about.at,
   bytes: SNAPSHOT_BYTES.length,
   sha256: createHash('sha256').update(SNAPSHOT_BYTES).digest('hex'),
   grade: 'consistent',
@@ -366,15 +365,16 @@ export const factsOf = (host: ScriptedHost): FromAgent<'facts'> => {
     ...BARE_TOLD, // as the wire fills in what an older agent does not tell
     ...own,
     k3s: k3s === null ? null : { restarts: 0, lastFatal: null, ...k3s },
-    snapshots: Object.entries(snapshots).map(([name, held], index) =>
-      snapshotOf(name, {
-        ...held,
-        at: index,
-        from: host.snapshotsFrom ?? 0,
-        token: host.snapshotToken ?? '0123456789ab',
-        datastore: host.facts.config?.text.includes('etcd-arg') === true ? 'etcd' : 'sqlite',
-      }),
-    ),
+    snapshots: Object.entries(snapshots)
+      .map(([name, held], index) =>
+        snapshotOf(name, {
+          ...held,
+          at: index,
+          token: host.snapshotToken ?? '0123456789ab',
+          datastore: host.facts.config?.text.includes('etcd-arg') === true ? 'etcd' : 'sqlite',
+        }),
+      )
+      .map((snapshot) => host.stamp?.(snapshot) ?? snapshot),
     schedule: schedule === null ? null : { text: schedule, fired: {} },
     etcd: etcdOf(etcd, host.ip),
   }

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import type { SnapshotFact } from '@drover/protocol'
 import type { BrowserContext, Page } from 'puppeteer-core'
 import { layPage } from '../../../scripts/package/page-files.ts'
 import { call, type TestAnswer } from '../coordinator/call.ts'
@@ -40,6 +41,7 @@ export class PageSite {
   coordinator: TestCoordinator
   token = ''
   #port = 0
+  readonly #snapshots = new Map<string, SnapshotFact>()
   readonly #assets: string
 
   private constructor(coordinator: TestCoordinator, assets: string) {
@@ -65,6 +67,13 @@ export class PageSite {
     this.#port = (this.coordinator.app.server.address() as AddressInfo).port
   }
 
+  /** A snapshot stays as it was first told of. */
+  #stamp(snapshot: SnapshotFact): SnapshotFact {
+    const first = this.#snapshots.get(snapshot.name) ?? { ...snapshot, at: this.coordinator.clock.now() }
+    this.#snapshots.set(snapshot.name, first)
+    return first
+  }
+
   get #site(): Site {
     return { hosts: this.hosts as unknown as Site['hosts'], nodes: this.nodes }
   }
@@ -80,7 +89,7 @@ export class PageSite {
         name: `node-${String(at)}`,
         ip: `10.0.${String((at + 10) >> 8)}.${String((at + 10) & 255)}`,
       })
-      this.hosts.push({ ...host, snapshotsFrom: this.coordinator.clock.now() })
+      this.hosts.push({ ...host, stamp: (snapshot) => this.#stamp(snapshot) })
       await enrolHost(this.coordinator, host)
     }
     // Enrolling leaves tokens that end within a day, and would be named for that.

@@ -45,9 +45,13 @@ beforeAll(async () => {
 })
 afterAll(() => world.coordinator.remove())
 
+/** A token has no session that these could be about. */
+const OF_SESSION: ReadonlySet<RouteName> = new Set(['session.read', 'session.input', 'session.end'])
+
 /** The one that ends the token itself comes last. */
 const guarded = (Object.entries(ROUTES) as [RouteName, Route][])
   .filter(([, { right, gives }]) => right !== 'public' && right !== 'ticket' && gives !== 'events')
+  .filter(([name]) => !OF_SESSION.has(name))
   .toSorted(([a], [b]) => Number(a === 'access.end') - Number(b === 'access.end'))
 const bodies: { readonly [K in RouteName]?: unknown } = {
   'access.make': { role: 'viewer' },

@@ -146,7 +146,7 @@ export const Stale = ({ ageMs, retryAt }: { readonly ageMs: number; readonly ret
   const next =
     retryAt === null || retryAt < Date.now() ? 'Trying again.' : `Next try in ${span(retryAt - Date.now())}.`
   const lines = [
-    `k3s, the Drover agents and their snapshots keep running without it. What you see below is ${span(ageMs)} old, and you can't change anything until it is back.`,
+    `k3s, the Drover agents and their snapshots keep running. What you see below is ${span(ageMs)} old, and nothing can be changed from here for now.`,
     navigator.onLine
       ? `${next} If that fails, check its machine: \`systemctl status drover-coordinator\``
       : 'The page goes on when the network is back.',

@@ -31,23 +31,18 @@ export const Lanes = ({ run, lines }: { readonly run: RunShown; readonly lines: 
         {all.map(({ host, bars }) => [
           <h3>{host}</h3>,
           <ol>
-            {bars.map(({ id, text, from, to, is }) => (
+            {bars.map(({ id, text, label, from, to, is }) => (
               <li
                 key={id}
                 class={is}
                 title={`${text}, ${span(to - from)}`}
                 style={{ '--from': place(from), '--to': place(to) }}
               >
-                <span>
-                  {is === 'wait'
-                    ? text
-                    : text
-                        .split(' ')
-                        .slice(0, 4)
-                        .join(' ')
-                        .replace(/[,;:(].*/, '')}
-                </span>
+                {label.map((part) => (
+                  <span aria-hidden="true">{part}</span>
+                ))}
                 <span class="hidden">
+                  {text}
                   {is === 'failed' && ', failed'}, {span(to - from)}
                 </span>
               </li>

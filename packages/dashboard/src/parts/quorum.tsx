@@ -4,6 +4,7 @@ import { usePage } from '../live/page.ts'
 import { withQuery } from '../route-of.ts'
 import { statusOf } from '../words.ts'
 import { Text } from './text.tsx'
+import { useSlide } from './use-slide.ts'
 
 /** The servers of a cluster in a table: a small bar for each. */
 export const Votes = ({ of, up }: { readonly of: number; readonly up: number }) => (
@@ -65,8 +66,15 @@ export const Quorum = ({ cluster, servers, details }: Props) => {
   const pressed = details?.members.find(
     ({ host }) => host === place.query.get('if') && up.some(({ name }) => name === host),
   )
+  const slide = useSlide(pressed?.host)
   return (
-    <div class="quorum" role="group" aria-label="What if a server died?" style={{ '--of': all.length }}>
+    <div
+      ref={slide}
+      class="quorum"
+      role="group"
+      aria-label="What if a server died?"
+      style={{ '--of': all.length }}
+    >
       {up.map(({ name, leads }) => (
         <button
           key={name}

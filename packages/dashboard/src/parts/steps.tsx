@@ -65,7 +65,9 @@ const markOf = ({ orders, done, steps }: StepLine): Shape => {
 
 const howFar = (line: StepLine, now: number): string => {
   const { orders, done, steps } = line
-  const took = span(Math.max(0, ...orders.map(({ createdAt, endedAt }) => (endedAt ?? now) - createdAt)))
+  const open = orders.filter(({ endedAt }) => endedAt === null)
+  const timed = open.length > 0 ? open : orders
+  const took = span(Math.max(0, ...timed.map(({ createdAt, endedAt }) => (endedAt ?? now) - createdAt)))
   const detail = orders.find(({ state }) => state !== 'done')?.detail ?? ''
   const some = done > 0 ? `${String(done)} of ${String(steps)} done` : ''
   const words = {

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks'
 import type { LiveCluster, LiveHost } from '@drover/protocol'
-import { type Answer as Told, byName, canLose, count, isSilent, spareOf } from '@drover/protocol/say'
+import { type Answer as Told, byName, canLose, count, heardOf, isSilent, spareOf } from '@drover/protocol/say'
 import { differences } from '../differences.ts'
 import { type Page, useAnswer, usePage } from '../live/page.ts'
 import { useRight } from '../parts/act.tsx'
@@ -22,9 +22,15 @@ const statusOf = ({ run, pending }: LiveCluster): string => {
 
 const clusterRow = ({ live, now }: Page, cluster: LiveCluster, hosts: readonly LiveHost[]): Row => {
   const { name, votes, restorePoint } = cluster
-  const [silent, status] = [hosts.filter((host) => isSilent(host, live, now)).length, statusOf(cluster)]
+  const [away, status] = [hosts.filter((host) => isSilent(host, live, now)), statusOf(cluster)]
+  const down = away.filter((host) => heardOf(host) === 'down').length
+  const some = [
+    down > 0 && `${String(down)} down`,
+    away.length > down && `${String(away.length - down)} silent`,
+  ]
+  const counted = [count(hosts.length, 'host'), ...some].filter(Boolean).join(', ')
   const bears =
-    silent === hosts.length
+    away.length === hosts.length
       ? 'not known'
       : spareOf(cluster) < 0
         ? "can't accept writes"
@@ -32,11 +38,11 @@ const clusterRow = ({ live, now }: Page, cluster: LiveCluster, hosts: readonly L
   const point = restorePoint === null ? 'none' : moment(restorePoint, now)
   return {
     key: name,
-    from: [cluster, hosts.length, silent, point],
+    from: [cluster, counted, point],
     cells: () => [
       <a href={`/c/${name}`}>{name}</a>,
       [<Votes {...votes} />, votes.of === 0 ? 'none yet' : bears],
-      `${count(hosts.length, 'host')}${silent === 0 ? '' : `, ${String(silent)} silent`}`,
+      counted,
       [<span class="narrow">restore point </span>, point],
       <span class={status === 'idle' ? 'soft' : undefined}>{status}</span>,
     ],

@@ -21,6 +21,10 @@ const placesOf = ({ hosts, copied }: RestorePoint): readonly string[] => [
   ...(copied ? ['the coordinator'] : []),
 ]
 
+/** What it was taken for, by its name. */
+const triggerOf = (name: string): string =>
+  name.startsWith('sched-') ? 'schedule' : name.replace(/^before-(v[\d.]+|[a-z]+)-.*/, 'before $1')
+
 const rowOf = (cluster: string, point: RestorePoint, how: How): Row => {
   const { name, at, askedBy, objects, refused, degraded } = point
   const restore = [
@@ -37,7 +41,7 @@ const rowOf = (cluster: string, point: RestorePoint, how: How): Row => {
     key: name,
     cells: () => [
       <Time at={at} />,
-      askedBy ?? (name.startsWith('sched-') ? 'schedule' : name),
+      askedBy ?? triggerOf(name),
       <Text>{placesOf(point).join(', ')}</Text>,
       `${count(objects, 'object')}${degraded ? '; may lag behind' : ''}`,
       refused === null ? <span class="links">{restore}</span> : [<Mark is="lost" />, `no: it ${refused}`],

@@ -80,6 +80,7 @@ it('has these routes, with their right, their status and their budget: old clien
       "GET /api/v1/clusters/:name/spec read 200 general",
       "GET /api/v1/clusters/:name/restore-points read 200 general",
       "GET /api/v1/hosts/:name/rules read 200 general",
+      "GET /api/v1/remedies read 200 general",
       "GET /api/v1/log read 200 general",
       "GET /api/v1/audit read 200 general",
       "GET /metrics read 200 general",

@@ -1,0 +1,17 @@
+import { useLayoutEffect, useRef } from 'preact/hooks'
+
+const MS = 120
+
+/** For an element whose buttons slide to their new places whenever `cause` changes, unless motion is unwanted. */
+export const useSlide = (cause: unknown) => {
+  const [parent, places] = [useRef<HTMLDivElement>(null), useRef(new WeakMap<Element, number>()).current]
+  useLayoutEffect(() => {
+    const mayMove = !matchMedia('(prefers-reduced-motion: reduce)').matches
+    for (const child of parent.current?.querySelectorAll('button') ?? []) {
+      const by = (places.get(child) ?? child.offsetLeft) - child.offsetLeft
+      places.set(child, child.offsetLeft)
+      if (by !== 0 && mayMove) child.animate({ translate: [`${String(by)}px`, '0'] }, MS)
+    }
+  }, [cause])
+  return parent
+}

@@ -1,0 +1,25 @@
+import { execFileSync } from 'node:child_process'
+import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+
+const CACHE = fileURLToPath(new URL('../../node_modules/.cache/drover-debian', import.meta.url))
+
+/** Whether Debian's packages can be had here. */
+export const hasApt: boolean = existsSync('/usr/bin/apt-get')
+
+/**
+ * The folder with the files of a Debian package. It isn't installed: that would start its service on this
+ * machine.
+ */
+export const unpackPackage = (name: string): string => {
+  const [folder, work] = [join(CACHE, name), join(CACHE, `${name}.part`)]
+  if (existsSync(folder)) return folder
+  rmSync(work, { recursive: true, force: true })
+  mkdirSync(work, { recursive: true })
+  execFileSync('apt-get', ['download', name], { cwd: work, stdio: 'pipe' })
+  execFileSync('dpkg-deb', ['--extract', ...readdirSync(work), 'files'], { cwd: work })
+  renameSync(join(work, 'files'), folder)
+  rmSync(work, { recursive: true })
+  return folder
+}
