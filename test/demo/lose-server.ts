@@ -63,6 +63,9 @@ export const loseServer = async (stage: Stage): Promise<void> => {
     )
   })
   print(await kubectl(stage, ...NAMES))
+  const isWell = async (): Promise<true | null> =>
+    (await drover.must(['status'])).startsWith('All is well') || null
+  await until('all to be well', isWell, { limitMs: 240_000, everyMs: 1_000 })
   title('drover get members home; drover status')
   print(await drover.must(['get', 'members', 'home']))
   print(await drover.must(['status']))

@@ -8,7 +8,7 @@ import { Part } from '../parts/part.tsx'
 
 const STATES = new Map<string, (host: LiveHost) => boolean>([
   ['silent', ({ silentSince }) => silentSince !== null],
-  ['failed', (host) => hasFailed(host) || host.others.reached === false],
+  ['failed', (host) => hasFailed(host) || host.others.reached === false || host.others.node === 'notReady'],
   ['pending', ({ state }) => state === 'pending'],
 ])
 

@@ -6,6 +6,7 @@ import { say } from './render.ts'
 
 const SILENT = { silentSince: NOON - 480_000 } as const
 const DOWN = { ...SILENT, others: { node: 'notReady', reached: false } } as const
+const UNREADY = { others: { node: 'notReady', reached: true } } as const
 const RUN = {
   id: 'r',
   forecast: 'f',
@@ -61,6 +62,13 @@ it.each<[string, Live]>([
     buildLive(up(2), servers({ k3s: 'stopped' }, 's2')),
   ],
   ["lost: s2 isn't voting.", buildLive(up(4, 5), servers({ others: DOWN.others }, 's2'))],
+  ["ask: The Node of s2 isn't Ready.", buildLive({}, servers(UNREADY, 's2'))],
+  ["ask: The Nodes of s2, s3 aren't Ready.", buildLive({}, servers(UNREADY, 's2', 's3'))],
+  ['wait: k3s is starting on s2.', buildLive({}, servers({ ...UNREADY, k3s: 'starting' }, 's2'))],
+  [
+    'work: Drover is changing home; 11 of 14 steps are done.',
+    buildLive({ run: RUN }, servers(UNREADY, 's2')),
+  ],
   ['silent: s2 has been silent since 07:04 UTC.', buildLive({}, servers(SILENT, 's2'))],
   [
     'silent: 3 hosts in home have been silent since 07:04 UTC: all behind 10.20.3.1.',

@@ -2,7 +2,7 @@ import type { Live, LiveCluster, LiveHost } from '../resources/live.ts'
 import { count, span } from './amounts.ts'
 import { type Answer, type Concern, CONCERNS, type Sight, spareOf } from './concern.ts'
 import { isSilent } from './heard-of.ts'
-import { allSilent, failedHosts, noSpare, noWrites, silentHosts } from './host-concerns.ts'
+import { allSilent, failedHosts, noSpare, noWrites, silentHosts, unreadyHosts } from './host-concerns.ts'
 import { byName, shortNames } from './host-names.ts'
 import { findings, noRestorePoint, planWaits, runAsks, runGoes } from './work-concerns.ts'
 
@@ -15,7 +15,7 @@ export type Reader = {
 }
 
 /** Each tells only of hosts that none before it has told of. */
-const OF_HOSTS: readonly Concern[] = [noWrites, allSilent, noSpare, silentHosts, failedHosts]
+const OF_HOSTS: readonly Concern[] = [noWrites, allSilent, noSpare, silentHosts, failedHosts, unreadyHosts]
 const OF_WORK: readonly Concern[] = [noRestorePoint, runAsks, planWaits, runGoes, findings]
 
 const ofCluster = (sight: Sight): readonly Answer[] => {

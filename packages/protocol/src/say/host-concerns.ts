@@ -174,3 +174,26 @@ export const failedHosts: Concern = (sight) => {
     },
   ]
 }
+
+/** k3s runs or is starting, and Kubernetes can't use the host all the same. */
+export const unreadyHosts: Concern = (sight) => {
+  const unready = sight.hosts.filter(
+    (host) =>
+      host.silentSince === null && host.does === null && host.others.node === 'notReady' && !isOut(host),
+  )
+  if (unready.length === 0 || sight.cluster.run !== null) return []
+  const [names, isStarting] = [shortNames(namesOf(unready)), unready.every(({ k3s }) => k3s === 'starting')]
+  const [nodes, are] = unready.length === 1 ? ['Node', "isn't"] : ['Nodes', "aren't"]
+  return [
+    {
+      kind: 'failed',
+      mark: isStarting ? 'wait' : 'ask',
+      about: namesOf(unready),
+      sentence: isStarting ? `k3s is starting on ${names}.` : `The ${nodes} of ${names} ${are} Ready.`,
+      lines: [
+        'Kubernetes starts no pods there until it is Ready. If that lasts, the service log of k3s says why.',
+      ],
+      to: linkTo(sight, unready, 'failed'),
+    },
+  ]
+}
