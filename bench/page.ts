@@ -28,6 +28,7 @@ const loads = async (
   const [first, script] = [[] as number[], [] as number[]]
   for (let time = 0; time < TIMES; time += 1) {
     await page.goto('about:blank')
+    await wait(500) // the browser's own start of a process isn't the page's
     await page.goto(url)
     await page.waitForFunction('window.firstAt', { polling: 200 })
     first.push(
@@ -62,12 +63,13 @@ const changeToScreen = async (page: Page, site: PageSite, path: string): Promise
     Object.assign(host.facts.k3s ?? {}, { state: 'failed', lastFatal: words })
     await inPage(
       page,
-      `window.seen = new Promise((end) => new MutationObserver((all, self) => {
-      if (all.some(({ target }) => target.textContent.includes('${words}'))) requestAnimationFrame(() => (self.disconnect(), end(Date.now())))
+      `window.seen = new Promise((end) => new MutationObserver((_, self) => {
+      if (document.querySelector('main').textContent.includes('${words}')) requestAnimationFrame(() => (self.disconnect(), end(Date.now())))
     }).observe(document.body, { subtree: true, childList: true, characterData: true })), 0`,
     )
     await tellFacts(site.coordinator, host, site.nodes)
     const began = Date.now()
+    await sees(page, new RegExp(words), 'main')
     took.push((await inPage<number>(page, 'seen')) - began)
   }
   return { name: `page: a change among 1,000 hosts to ${path}`, value: ms(took), limit: '<= 100 ms' }
@@ -104,7 +106,7 @@ const shareOfCore = async (site: PageSite): Promise<number> => {
   for (const [at, host] of site.hosts.entries()) {
     if (at % 33 === 32) Object.assign(host.facts.k3s ?? {}, { state: 'failed', lastFatal: String(began) })
     await tellFacts(site.coordinator, host, host.facts.k3s?.role === 'server' ? site.nodes : {})
-    await wait(began + at * 30 - performance.now())
+    await wait(Math.max(0, began + at * 30 - performance.now()))
   }
   const { user, system } = process.cpuUsage(before)
   return (user + system) / 10 / (performance.now() - began)
@@ -138,9 +140,10 @@ const bringUp = async (site: PageSite, hosts: number): Promise<void> => {
   const agents = site.hosts.slice(3).map(({ name }) => name)
   const spec = specOf('node-1', 'node-2', 'node-3')
     .replace('node-4, node-5', agents.join())
-    .replace('/24', '/16')
+    .replace('/24', '/16, pods: 10.128.0.0/12')
     .replace(/firewall:.*/s, '')
-  await (await site.plan(spec)).approve()
+  const { status, text } = await (await site.plan(spec)).approve()
+  if (status !== 201) throw new Error(text)
   await site.until()
 }
 

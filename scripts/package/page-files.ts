@@ -37,6 +37,8 @@ export const pageFiles = async (): Promise<ReadonlyMap<string, Uint8Array>> => {
     entryNames: '[name]',
     outdir: 'page',
     define: { PAGE_CALLS: JSON.stringify(Object.fromEntries(CALLS)) },
+    // Has Chromium compile it while it loads, beside the main thread.
+    banner: { js: '//# allFunctionsCalledOnLoad' },
     write: false,
     bundle: true,
     minify: true,

@@ -1,3 +1,4 @@
+import { useState } from 'preact/hooks'
 import { usePage } from '../live/page.ts'
 import { timeOfDay } from '../words.ts'
 import { useRight } from './act.tsx'
@@ -8,7 +9,7 @@ import { Time } from './text.tsx'
 /** Where the theme that somebody chose is kept. */
 export const THEME = 'drover-theme'
 
-const Menu = () => {
+const Account = () => {
   const { session, signOut } = usePage()
   const { dataset } = document.documentElement
   const theme = {
@@ -17,20 +18,28 @@ const Menu = () => {
       localStorage.setItem(THEME, (dataset['theme'] = value)),
   }
   return (
-    <details class="who">
-      <summary>{session.who}</summary>
-      <div class="menu">
-        <p>
-          {session.wall ? 'wall display' : session.role}
-          {session.cluster !== null && ` of ${session.cluster}`}
-        </p>
-        <p>
-          since <Time at={session.since} />, until <Time at={session.endsAt} />
-          {!session.wall && ' or 30 min without input'}
-        </p>
-        <Choice label="Theme" field={theme} among={{ '': 'as the system', light: 'light', dark: 'dark' }} />
-        <button onClick={() => void signOut()}>Sign out</button>
-      </div>
+    <div class="menu">
+      <p>
+        {session.wall ? 'wall display' : session.role}
+        {session.cluster !== null && ` of ${session.cluster}`}
+      </p>
+      <p>
+        since <Time at={session.since} />, until <Time at={session.endsAt} />
+        {!session.wall && ' or 30 min without input'}
+      </p>
+      <Choice label="Theme" field={theme} among={{ '': 'as the system', light: 'light', dark: 'dark' }} />
+      <button onClick={() => void signOut()}>Sign out</button>
+    </div>
+  )
+}
+
+/** Its content is made when it is opened: a browser takes long over its first select. */
+const Menu = () => {
+  const [isOpen, setOpen] = useState(false)
+  return (
+    <details class="who" onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
+      <summary>{usePage().session.who}</summary>
+      {isOpen && <Account />}
     </details>
   )
 }

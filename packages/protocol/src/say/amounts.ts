@@ -8,9 +8,11 @@ export const span = (ms: number): string => {
     : `${String(Math.round(seconds / 86_400))} d`
 }
 
+const grouped = (whole: number): string => String(whole).replaceAll(/\B(?=(?:\d{3})+$)/g, ',')
+
 /** 1 server, 2 servers. */
 export const count = (number: number, noun: string): string =>
-  `${number.toLocaleString('en')} ${noun}${number === 1 ? '' : 's'}`
+  `${grouped(number)} ${noun}${number === 1 ? '' : 's'}`
 
 /** a, b and c. */
 export const listed = (parts: readonly string[]): string =>

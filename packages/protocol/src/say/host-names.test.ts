@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { shortNames } from './host-names.ts'
+import { byName, shortNames } from './host-names.ts'
 
 const nodes = (first: number, last: number): readonly string[] =>
   Array.from({ length: last - first + 1 }, (_, at) => `node-${String(first + at)}`)
@@ -29,3 +29,12 @@ it.each<[string, readonly string[], string]>([
   ['each once', ['a', 'a'], 'a'],
   ['nobody', [], ''],
 ])('%s', (_what, names, text) => expect(shortNames(names)).toBe(text))
+
+it('sorts names as Intl does with numbers', () => {
+  const names =
+    'a a-1 a-2 a-10 a-10b a-10-2 a-10-11 a-100 a-19 a.b a1 a02 a9 a10 ab b 9 10 10.0.0.9 10.0.0.10 10.0.1.1'
+  const [all, { compare }] = [names.split(' '), new Intl.Collator('en', { numeric: true })]
+  const signs = (by: typeof compare): unknown =>
+    all.map((a) => all.map((b) => `${a} ${b} ${String(Math.sign(by(a, b)))}`))
+  expect(signs(byName)).toEqual(signs(compare))
+})

@@ -1,5 +1,21 @@
-/** The order in which people read names: `node-2` before `node-10`. */
-export const byName: (a: string, b: string) => number = new Intl.Collator('en', { numeric: true }).compare
+const NUMBER = /\d+/y
+
+const isDigit = (code: number): boolean => code >= 0x30 && code <= 0x39
+
+const numberAt = (text: string, at: number): number => {
+  NUMBER.lastIndex = at
+  return Number(NUMBER.exec(text)?.[0])
+}
+
+/**
+ * The order in which people read names: `node-2` before `node-10`. Intl would cost the web page much of its
+ * start.
+ */
+export const byName = (a: string, b: string): number => {
+  let [at, from] = [0, 0]
+  for (; at < a.length && a[at] === b[at]; at += 1) if (!isDigit(a.charCodeAt(at))) from = at + 1
+  return numberAt(a, from) - numberAt(b, from) || (a.charCodeAt(at) || 0) - (b.charCodeAt(at) || 0)
+}
 
 /** So many names are all written out. */
 const MOST = 4
