@@ -1,5 +1,14 @@
 import type { LiveCluster, LiveHost } from '@drover/protocol'
-import { count, hasFailed, heardOf, type Mark, render, tellingWaits, waitText } from '@drover/protocol/say'
+import {
+  count,
+  hasFailed,
+  heardOf,
+  type Mark,
+  render,
+  SILENT_AFTER,
+  tellingWaits,
+  waitText,
+} from '@drover/protocol/say'
 
 const two = (number: number): string => String(number).padStart(2, '0')
 const MONTHS = 'JanFebMarAprMayJunJulAugSepOctNovDec'
@@ -43,7 +52,7 @@ export type Status = readonly [Mark | null, string]
 
 const awayStatus = (host: LiveHost, since: number, now: number): Status => {
   const seen = `last seen ${moment(since, now, true)}`
-  if (now - since < 45_000) return ['wait', `reconnecting; ${seen}`]
+  if (now - since < SILENT_AFTER) return ['wait', `reconnecting; ${seen}`]
   return [heardOf(host) === 'down' ? 'lost' : 'silent', `${heardOf(host)}; ${seen}`]
 }
 
