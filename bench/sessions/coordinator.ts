@@ -1,6 +1,5 @@
 // The coordinator of the sessions bench, a process of its own so that its time and memory can be read from
 // outside.
-import { createServer, type AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { monitorEventLoopDelay } from 'node:perf_hooks'
 import { keyText, makeToken, tokenSigningKey, tokenText } from '@drover/protocol/node'
@@ -13,16 +12,9 @@ import { start } from '../../packages/coordinator/src/start.ts'
 import { insertApiToken } from '../../packages/coordinator/src/store/api-tokens.ts'
 import { insertJoinToken } from '../../packages/coordinator/src/store/join-tokens.ts'
 import type { Held, Place } from './messages.ts'
+import { freePort } from '../../test/kit/free-port.ts'
 
 const DAY = 86_400_000
-
-const freePort = async (): Promise<number> => {
-  const server = createServer()
-  await new Promise<void>((resolve) => void server.listen(0, '127.0.0.1', resolve))
-  const { port } = server.address() as AddressInfo
-  await new Promise((resolve) => void server.close(resolve))
-  return port
-}
 
 /** A join token that lets `uses` hosts in, and the operator's who made it. */
 const makeTokens = async ({ db }: Context, uses: number): Promise<Pick<Place, 'token' | 'api'>> => {

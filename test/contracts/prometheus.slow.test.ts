@@ -1,12 +1,12 @@
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { readFileSync, writeFileSync } from 'node:fs'
-import { type AddressInfo, createServer } from 'node:net'
 import { fileURLToPath } from 'node:url'
 import { expect, it, onTestFinished } from 'vitest'
 import { GAUGES } from '../../packages/coordinator/src/metrics/gauges.ts'
 import { PageSite, specOf } from '../kit/page/page-site.ts'
 import { hasApt, unpackPackage } from '../kit/unpack-package.ts'
+import { freePort } from '../kit/free-port.ts'
 
 const deployed = (name: string): string => fileURLToPath(new URL(`../../deploy/${name}`, import.meta.url))
 const [RULES, BOARD] = [
@@ -18,14 +18,6 @@ const { panels } = JSON.parse(BOARD) as {
 }
 
 const programOf = (name: string): string => `${unpackPackage('prometheus')}/usr/bin/${name}`
-
-const freePort = async (): Promise<number> => {
-  const server = createServer().listen(0, '127.0.0.1')
-  await once(server, 'listening')
-  const { port } = server.address() as AddressInfo
-  await once(server.close(), 'close')
-  return port
-}
 
 /** A Prometheus with the rules, which scrapes a site as the guide says; gives a way to ask it. */
 const scrape = async (site: PageSite) => {

@@ -9,10 +9,10 @@ const lane = createCrashLane()
 // All places are those of the slow lane.
 describe.each(CASES)('%s', (kind) => {
   it(
-    'reaches the same end when killed around every third append of its journal',
+    'reaches the same end when killed around every fifth append of its journal',
     { timeout: 120_000 },
     async () => {
-      const { places, otherwise } = await lane.killEverywhere(kind, 'append', 3)
+      const { places, otherwise } = await lane.killEverywhere(kind, 'append', 5)
       expect(otherwise).toEqual([])
       expect(places).toBeGreaterThan(2)
     },

@@ -1,6 +1,4 @@
 import { mkdtempSync, rmSync } from 'node:fs'
-import { createServer } from 'node:net'
-import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { keyText, makeToken, tokenSigningKey, type Token } from '@drover/protocol/node'
@@ -17,16 +15,10 @@ import { createQuietLog } from '../../kit/coordinator/quiet-log.ts'
 import { eventually } from '../../kit/wire/eventually.ts'
 import { makeHost, publicHalf } from '../../kit/wire/identity.ts'
 import { linkHost, type LinkedHost, type TestStore } from '../../kit/wire/linked-host.ts'
+import { freePort } from '../../kit/free-port.ts'
 
 const held = {} as { root: string; port: number; running: Running; links: LinkedHost[] }
 
-const freePort = async (): Promise<number> => {
-  const server = createServer()
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
-  const { port } = server.address() as AddressInfo
-  await new Promise((resolve) => server.close(resolve))
-  return port
-}
 const place = () => ({ home: homeAt(join(held.root, 'coordinator')), now: Date.now() })
 const begin = async (): Promise<void> => {
   const { home } = place()

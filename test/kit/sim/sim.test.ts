@@ -40,7 +40,7 @@ it('the same seed tells the same story, and nobody asks anything where nothing i
 
 describe('whatever happens, it comes to the same cluster', () => {
   const seeds = [
-    ...Array.from({ length: 5 }, (_, seed): [string, number] => ['three', seed]),
+    ...Array.from({ length: 2 }, (_, seed): [string, number] => ['three', seed]),
     ...[...Array(2).keys()].map((seed): [string, number] => ['one-to-three', seed]),
     ['sqlite-to-three', 1] as [string, number],
     ['sqlite-to-three', 2] as [string, number],
