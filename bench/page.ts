@@ -1,4 +1,3 @@
-import { get } from 'node:https'
 import { setTimeout as wait } from 'node:timers/promises'
 import { gzipSync } from 'node:zlib'
 import { pageFiles } from '../scripts/package/page-files.ts'
@@ -7,6 +6,8 @@ import { signIn } from '../test/kit/coordinator/sign-in.ts'
 import { hasNoBrowser, inPage, openBrowser, sees } from '../test/kit/page/browser.ts'
 import { PageSite, specOf } from '../test/kit/page/page-site.ts'
 import { median, megabytes, type Row } from './row.ts'
+import type { Streams } from './sessions/messages.ts'
+import { heard, startPart } from './sessions/parts.ts'
 
 type Page = Awaited<ReturnType<PageSite['tab']>>
 
@@ -16,9 +17,11 @@ const CHANGES = 8_640
 
 const ms = (all: readonly number[]): string => `${median(all).toFixed(0)} ms`
 
-/** Notes when there first is a sentence. */
-const WATCH = `new MutationObserver(() => {
-  if (document.querySelector('h1')) requestAnimationFrame(() => { window.firstAt ??= performance.now() })
+/** Notes the first frame with a sentence; at a time stamp, Chromium tells what it has spent so far. */
+const WATCH = `new MutationObserver((_, self) => {
+  if (!document.querySelector('h1')) return
+  self.disconnect()
+  requestAnimationFrame(() => { window.firstAt = performance.now(); console.timeStamp('sentence') })
 }).observe(document, { subtree: true, childList: true, characterData: true })`
 
 const loads = async (
@@ -29,12 +32,14 @@ const loads = async (
   for (let time = 0; time < TIMES; time += 1) {
     await page.goto('about:blank')
     await wait(500) // the browser's own start of a process isn't the page's
+    const spent = new Promise<number>((end) =>
+      page.once('metrics', ({ metrics }) => end(metrics.ScriptDuration ?? 0)),
+    )
     await page.goto(url)
-    await page.waitForFunction('window.firstAt', { polling: 200 })
+    script.push((await spent) * 1000)
     first.push(
       await inPage<number>(page, "firstAt - performance.getEntriesByType('navigation')[0].responseEnd"),
     )
-    script.push(((await page.metrics()).ScriptDuration ?? 0) * 1000)
   }
   return { first, script }
 }
@@ -115,19 +120,18 @@ const shareOfCore = async (site: PageSite): Promise<number> => {
 const costOfPages = async (site: PageSite): Promise<Row> => {
   const without = await shareOfCore(site)
   const [token, { json }] = [await site.coordinator.token('viewer'), await site.ask('GET /api/v1/live')]
-  const streams = []
-  for (let count = 0; count < PAGES; count += 1) {
-    const { headers } = await signIn(site.coordinator, token)
-    const url = `${site.url}/api/v1/live/changes?after=${String(json['seq'])}`
-    streams.push(
-      get(url, { headers, rejectUnauthorized: false }, (answer) =>
-        answer.on('error', () => undefined).resume(),
-      ),
-    )
-  }
+  const sessions = []
+  for (let count = 0; count < PAGES; count += 1)
+    sessions.push((await signIn(site.coordinator, token)).headers)
+  const readers = startPart('readers', [])
+  readers.send({
+    url: `${site.url}/api/v1/live/changes?after=${String(json['seq'])}`,
+    sessions,
+  } satisfies Streams)
+  await heard(readers)
   await wait(3_000)
   const more = (await shareOfCore(site)) - without
-  for (const stream of streams) stream.destroy()
+  readers.kill()
   return {
     name: 'page: 100 open pages, 1,000 hosts',
     value: `${more.toFixed(1)} % of a core, beside ${without.toFixed(1)} % without`,

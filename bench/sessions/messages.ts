@@ -28,3 +28,6 @@ export type Asked = { readonly place: Place; readonly path: string; readonly tim
 
 /** From the process that asks: how long each answer took, the shortest first. */
 export type Times = { readonly ms: readonly number[] }
+
+/** Which stream the readers follow, and the headers of each one's session. */
+export type Streams = { readonly url: string; readonly sessions: readonly Readonly<Record<string, string>>[] }

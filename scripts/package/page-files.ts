@@ -5,6 +5,9 @@ import { fileURLToPath } from 'node:url'
 import { SENTENCES } from '@drover/protocol'
 import { isForPage, ROUTES } from '@drover/protocol/routes'
 import { build, type Plugin } from 'esbuild'
+import { CHOICE_SENTENCES } from '../../packages/protocol/src/say/choice-sentences.ts'
+import { EVENT_SENTENCES } from '../../packages/protocol/src/say/event-sentences.ts'
+import { LOG_SENTENCES } from '../../packages/protocol/src/say/log-sentences.ts'
 
 const SOURCES = fileURLToPath(new URL('../../packages/dashboard/src', import.meta.url))
 
@@ -12,16 +15,13 @@ const CALLS = Object.entries(ROUTES)
   .filter(([name]) => isForPage(name) || name === 'session.begin')
   .map(([name, { method, path, right }]) => [name, { method, path, right }] as const)
 
-/**
- * Sentences of events, which reach the page as text, and of what only the CLI shows: why a host has its role
- * and its address, and searches of logs. They would take the page past its 60 kB.
- */
-const NOT_SHOWN = /^(?:order|schedule|token|cluster|snapshot|role|chosen|address|unfit|log)\./
+/** They would take the page past its 60 kB. */
+const NOT_SHOWN = { ...EVENT_SENTENCES, ...CHOICE_SENTENCES, ...LOG_SENTENCES }
 
 const shownSentences: Plugin = {
   name: 'shown-sentences',
   setup: (bundler) => {
-    const shown = Object.fromEntries(Object.entries(SENTENCES).filter(([code]) => !NOT_SHOWN.test(code)))
+    const shown = Object.fromEntries(Object.entries(SENTENCES).filter(([code]) => !(code in NOT_SHOWN)))
     bundler.onLoad({ filter: /say\/sentences\.ts$/ }, () => ({
       contents: `export const SENTENCES = ${JSON.stringify(shown)}`,
     }))

@@ -40,10 +40,10 @@ describe.skipIf(hasNoBrowser())('the web page, by keyboard alone', { timeout: 12
     expect(page.url()).toBe(`${site.url}/`)
     await press(page, /^home$/)
     await press(page, /^Spec$/)
-    await sees(page, /approved spec of home/)
+    await sees(page, /^home matches its spec/)
     await expect
       .poll(() => inPage(page, 'document.activeElement.tagName + document.title'))
-      .toMatch(/^H1This is the approved/)
+      .toMatch(/^H1home matches its spec/)
     const type = async (spec: string): Promise<void> => {
       await inPage(page, "document.querySelector('textarea').select()")
       await page.keyboard.sendCharacter(spec)
@@ -152,6 +152,15 @@ describe.skipIf(hasNoBrowser())('the web page, by keyboard alone', { timeout: 12
     await expect(inPage(page, "document.body.innerHTML = '<b>'")).rejects.toThrow('TrustedHTML')
     site.errors.length = 0
     await visit('/h/node-44', /There is no host called node-44.Did you mean node-4/)
+  })
+
+  it('says where a cluster no longer matches its spec', async () => {
+    const host = site.hosts[3]
+    if (host === undefined) throw new Error('there is a node-4')
+    await visit('/c/home/spec', /^home matches its spec/)
+    Object.assign(host.facts, { config: null })
+    await site.pass(1)
+    await expect.poll(() => textOf(page)).toBe("home doesn't match its spec on node-4: plan it again.")
   })
 
   it('wants each warning ticked, and says what to do about it', async () => {

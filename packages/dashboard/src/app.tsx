@@ -16,7 +16,6 @@ const useStore = (store: Store): State => {
   useLayoutEffect(() => {
     const draw = (): void => setCount((count) => count + 1)
     const [timer, stop] = [setInterval(() => document.hidden || draw(), 1_000), store.watch(draw)]
-    draw()
     return () => (clearInterval(timer), stop())
   }, [])
   return store.get()

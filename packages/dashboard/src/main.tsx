@@ -35,8 +35,11 @@ addEventListener('click', (event) => {
   go(path)
 })
 
-const connection = connect(store, link, (url) => {
-  history.replaceState(null, '', url)
-  store.set({ url })
+// Not from here: with its tools open, Chromium parses the whole script again to say where a request came from.
+queueMicrotask(() => {
+  const connection = connect(store, link, (url) => {
+    history.replaceState(null, '', url)
+    store.set({ url })
+  })
+  render(<App store={store} connection={connection} go={go} />, root)
 })
-render(<App store={store} connection={connection} go={go} />, root)

@@ -20,14 +20,14 @@ import {
   type View,
 } from '@drover/protocol'
 import type { HelloFacts } from '@drover/protocol/wire'
-import { fromText, fromUtf8, hostIdOf, makeToken, tokenSigningKey } from '@drover/protocol/node'
+import { fromText, fromUtf8, hostIdOf } from '@drover/protocol/node'
 import type { Arrival } from '../../../packages/coordinator/src/hub/index.ts'
-import { insertJoinToken } from '../../../packages/coordinator/src/store/join-tokens.ts'
 import { MEASURED } from '../builders/host.ts'
 import { greetingOf } from '../wire/greeting.ts'
 import { makeHost, type TestHost } from '../wire/identity.ts'
 import { answerProbes } from './answer-probes.ts'
 import type { TestCoordinator } from './coordinator.ts'
+import { joinTokenFor, type Limits } from './join-token.ts'
 
 /** A host that does what orders say by their predicted effects, and says so; its truth outlives a coordinator. */
 export type ScriptedHost = {
@@ -94,29 +94,20 @@ export const makeScriptedHost = (about: {
 export const enrolHost = async (
   coordinator: TestCoordinator,
   host: ScriptedHost,
-  limits: { readonly role?: 'server' | 'agent'; readonly cluster?: string } = {},
+  limits: Limits = {},
 ): Promise<void> => {
-  const { context, decide, clock } = coordinator
-  const token = makeToken('join')
-  await coordinator.token('operator')
-  await insertJoinToken(context.db, {
-    id: token.id,
-    publicKey: tokenSigningKey(token).publicKey,
-    usesLeft: 1,
-    role: limits.role ?? 'any',
-    cluster: limits.cluster ?? null,
-    cidrs: [],
-    labels: host.labels,
-    approve: 'auto',
-    replaces: null,
-    createdBy: 'operator-person',
-    createdAt: clock.now(),
-    expiresAt: clock.now() + 60_000,
-    revokedAt: null,
-  })
-  const decision = await decide.enrol({
-    ...greetingOf(host.keys, { from: host.ip, wallTime: clock.now() }),
-    tokenId: token.id,
+  await enrolBy(coordinator, host, await joinTokenFor(coordinator, host.labels, limits))
+}
+
+/** The same with a join token that is there already. */
+export const enrolBy = async (
+  coordinator: TestCoordinator,
+  host: ScriptedHost,
+  tokenId: string,
+): Promise<void> => {
+  const decision = await coordinator.decide.enrol({
+    ...greetingOf(host.keys, { from: host.ip, wallTime: coordinator.clock.now() }),
+    tokenId,
   })
   if (!decision.ok) throw new Error(`not let in: ${decision.code}`)
   await connectHost(coordinator, host)

@@ -11,6 +11,7 @@ import { startTestCoordinator, type TestCoordinator } from '../coordinator/coord
 import { connectSite, driveUntil, runState, type Site, SMALL } from '../coordinator/drive.ts'
 import {
   cutHost,
+  enrolBy,
   enrolHost,
   makeScriptedHost,
   type ScriptedHost,
@@ -82,15 +83,17 @@ export class PageSite {
     return `https://127.0.0.1:${String(this.#port)}`
   }
 
-  /** Adds hosts up to node-N. */
-  async enrol(upTo: number): Promise<void> {
+  /** Adds hosts up to node-N, each with a join token of its own unless one is named. */
+  async enrol(upTo: number, tokenId?: string): Promise<void> {
     for (let at = this.hosts.length + 1; at <= upTo; at += 1) {
       const host = makeScriptedHost({
         name: `node-${String(at)}`,
         ip: `10.0.${String((at + 10) >> 8)}.${String((at + 10) & 255)}`,
       })
       this.hosts.push({ ...host, stamp: (snapshot) => this.#stamp(snapshot) })
-      await enrolHost(this.coordinator, host)
+      await (tokenId === undefined
+        ? enrolHost(this.coordinator, host)
+        : enrolBy(this.coordinator, host, tokenId))
     }
     // Enrolling leaves tokens that end within a day, and would be named for that.
     await this.coordinator.context.db.deleteFrom('api_token').where('owner', '=', 'operator-person').execute()

@@ -1,3 +1,4 @@
+import { SHAPES } from '@drover/protocol'
 import type { Page } from 'puppeteer-core'
 import { press, sees } from './browser.ts'
 import { type PageSite, specOf } from './page-site.ts'
@@ -18,8 +19,10 @@ export const visitScreens = async (
   await sees(page, /Create an install line/)
   await press(page, /Create line/)
   await sees(page, /Run this install line/)
-  await site.enrol(2)
-  await show('add', null, /node-2.*\w{4}-\w{4}/)
+  const [line] = SHAPES['token.list'].answer.parse((await site.ask('GET /api/v1/tokens')).json)
+  await site.enrol(1) // by another line
+  await site.enrol(3, line?.id)
+  await show('add', null, /^(?!.*node-1).*node-2.*node-3.*\w{4}-\w{4}/s)
   await site.enrol(6)
   await show('new', '/new', /Take over/)
   await (await site.plan(specOf('node-1'))).approve()

@@ -5,6 +5,7 @@ import type { Looked } from './look.ts'
 type Named = { readonly name: string }
 
 const between = <T extends Named>(before: readonly T[], after: readonly T[]) => {
+  if (before === after) return { changed: [], gone: [] }
   const left = new Map(before.map((one) => [one.name, one]))
   const changed = after.filter((one) => {
     const known = left.get(one.name)

@@ -23,6 +23,8 @@ export type Feed = {
 
 /** In ms: between two looks whether the world has changed, between two changes, between two whole looks. */
 const EVERY = { tick: 25, change: 250, whole: 1_000 } as const
+/** Whole looks that no event asks for take this share of the time at most, but come after so many ms. */
+const WHOLE = { share: 0.015, latest: 5_000 } as const
 /** So many changes are kept for readers whose connection was cut. */
 const KEPT = 64
 /** Each start of the coordinator has numbers of its own. */
@@ -55,16 +57,20 @@ const createPicture = (
   return { renew, seq: () => live.seq }
 }
 
-/** Looks whenever the world has changed, and at everything each second; returns how to stop. */
+const pauseAfter = (tookMs: number): number =>
+  Math.min(WHOLE.latest, Math.max(EVERY.whole, tookMs / WHOLE.share))
+
+/** Looks whenever the world has changed, and at everything after an event or a pause; returns how to stop. */
 const keepLooking = (context: Context, renew: (isWhole: boolean) => Promise<Live>): (() => void) => {
-  const seen = { patches: -1, wholeAt: 0, seq: 0, restUntil: 0 }
-  const stopListening = context.listen(() => (seen.wholeAt = 0))
+  const seen = { patches: -1, wholeAt: -Infinity, pause: 0, seq: 0, restUntil: 0 }
+  const stopListening = context.listen(() => (seen.wholeAt = -Infinity))
   const tick = async (): Promise<void> => {
     const [now, { patches }] = [performance.now(), context.world.known]
-    const isWhole = now - seen.wholeAt >= EVERY.whole
+    const isWhole = now - seen.wholeAt >= seen.pause
     if (now < seen.restUntil || (!isWhole && patches === seen.patches)) return
     Object.assign(seen, { patches, restUntil: Infinity }, isWhole ? { wholeAt: now } : {})
     const { seq } = await renew(isWhole).finally(() => (seen.restUntil = 0))
+    if (isWhole) seen.pause = pauseAfter(performance.now() - now)
     Object.assign(seen, { seq, restUntil: seq === seen.seq ? 0 : now + EVERY.change })
   }
   const failed = (error: unknown): void => context.log.error({ error }, "the live picture can't be made")

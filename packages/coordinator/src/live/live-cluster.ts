@@ -6,6 +6,7 @@ import { changeOf } from '../show/outline.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import { readForecast } from '../store/forecasts.ts'
 import type { RunRow } from '../store/runs.ts'
+import type { World } from '../world/world.ts'
 import { type Seen, votesOf } from './live-members.ts'
 
 const snapshotDueAt = onceFor(({ spec: { snapshots }, createdAt }: ClusterRow): number | null => {
@@ -27,6 +28,12 @@ const liveRun = (run: RunRow | undefined): LiveCluster['run'] => {
     planned,
     startedAt,
   }
+}
+
+/** A step for a request, such as a snapshot, is no difference. */
+const differing = ({ plans, hosts }: World, cluster: string): string[] => {
+  const steps = (plans.get(cluster)?.actions ?? []).filter(({ params }) => !('request' in params))
+  return [...new Set(steps.flatMap(({ host }) => hosts.get(host)?.name ?? []))]
 }
 
 /** A plan that is waiting, by its id; null for one that can't be approved. */
@@ -52,6 +59,7 @@ export const liveCluster = (context: Context, seen: Seen, pending: LiveCluster['
     ),
     run: liveRun(context.world.runs.get(row.name)),
     pending,
+    differs: differing(context.world, row.name),
     waits: shown.waits,
     findings: shown.findings,
   }

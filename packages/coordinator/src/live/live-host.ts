@@ -60,6 +60,7 @@ export const liveHost = ({ live }: World, row: HostRow, part: Part = FREE): Live
     name: row.name,
     state: row.state,
     enrolledAt: row.enrolledAt,
+    joinToken: row.tokenId,
     silentSince: online ? null : (row.lastSeen ?? row.enrolledAt),
     findings: [...row.findings],
     from: row.address,

@@ -2,8 +2,9 @@ import type { Cluster, HostId, LiveCluster, LiveHost } from '@drover/protocol'
 import type { Context } from '../context.ts'
 import { showKnownCluster } from '../show/known-clusters.ts'
 import { readPendingForecasts } from '../store/forecasts.ts'
+import { createHostEntries } from './host-entries.ts'
 import { liveCluster, livePlan } from './live-cluster.ts'
-import { liveHost, type Part } from './live-host.ts'
+import type { Part } from './live-host.ts'
 import { partsOf, stepsAtWork } from './live-members.ts'
 
 /** Clusters and hosts as they are now; an entry that wasn't made anew is the same object as the last time. */
@@ -14,7 +15,6 @@ type OfCluster = {
   readonly entry: LiveCluster
   readonly parts: ReadonlyMap<HostId, Part>
 }
-type OfHost = { readonly sources: readonly unknown[]; readonly entry: LiveHost }
 
 const lookAtClusters = async (
   context: Context,
@@ -44,30 +44,36 @@ const lookAtClusters = async (
   )
 }
 
+/** A part that says the same as before stays the same object, so that its host's entry does too. */
+const partsIn = (
+  clusters: ReadonlyMap<string, OfCluster>,
+  before: ReadonlyMap<HostId, Part>,
+): ReadonlyMap<HostId, Part> =>
+  new Map(
+    [...clusters.values()]
+      .flatMap(({ parts }) => [...parts])
+      .map(([id, part]) => {
+        const known = before.get(id)
+        const isSame = known === part || JSON.stringify(known) === JSON.stringify(part)
+        return [id, known !== undefined && isSame ? known : part]
+      }),
+  )
+
 /**
  * Gives a way to look again and again. A look that isn't whole takes the clusters as they were, and costs
  * little.
  */
 export const createLook = (context: Context): ((isWhole: boolean) => Promise<Looked>) => {
-  const { world } = context
+  const hostsWith = createHostEntries(context.world)
   let clusters: ReadonlyMap<string, OfCluster> = new Map()
   let parts: ReadonlyMap<HostId, Part> = new Map()
-  let hosts: ReadonlyMap<HostId, OfHost> = new Map()
+  let entries: readonly LiveCluster[] = []
   return async (isWhole) => {
     if (isWhole) {
       clusters = await lookAtClusters(context, clusters)
-      parts = new Map([...clusters.values()].flatMap((cluster) => [...cluster.parts]))
+      parts = partsIn(clusters, parts)
+      entries = [...clusters.values()].map(({ entry }) => entry)
     }
-    hosts = new Map(
-      [...world.hosts].map(([id, row]) => {
-        const [known, sources] = [hosts.get(id), [row, world.live.get(id), parts.get(id)]]
-        const isSame = known?.sources.every((source, at) => source === sources[at]) === true
-        return [id, isSame ? known : { sources, entry: liveHost(world, row, parts.get(id)) }]
-      }),
-    )
-    return {
-      clusters: [...clusters.values()].map(({ entry }) => entry),
-      hosts: [...hosts.values()].map(({ entry }) => entry),
-    }
+    return { clusters: entries, hosts: hostsWith(parts) }
   }
 }

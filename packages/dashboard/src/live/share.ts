@@ -4,8 +4,8 @@ import { ageOf, STALE_MS, stamp, type Store } from './store.ts'
 import { readStream, type Word } from './stream.ts'
 
 const NAME = 'drover-live'
-/** In ms: how long a new tab waits for another one's picture, and how long a hidden tab goes on. */
-const WAIT = { picture: 200, hidden: 5 * 60_000 } as const
+/** For so long a hidden tab goes on. */
+const HIDDEN_MS = 5 * 60_000
 
 /** `ask`: for the picture; `nudge`: try again now. */
 type Message = Word | 'ask' | 'nudge'
@@ -53,9 +53,16 @@ export const shareLive = (store: Store, api: Api): Shared => {
   const [channel, nudges] = [new BroadcastChannel(NAME), new EventTarget()]
   const post = (message: Message): void => channel.postMessage(message)
   const tell = (word: Word): void => (take(store, word), post(word))
-  const turns = createTurns((signal) =>
-    readStream({ api, seq: () => store.get().live?.seq ?? null, tell, nudges, signal }),
+  const end = new AbortController()
+  // Each tab gets its first picture itself: that is quicker than to learn whether another one reads.
+  const first = api.call('live.read', {}).then(
+    (picture) => !end.signal.aborted && store.get().live === null && take(store, { picture }),
+    () => false,
   )
+  const turns = createTurns(async (signal) => {
+    await first
+    await readStream({ api, seq: () => store.get().live?.seq ?? null, tell, nudges, signal })
+  })
   const nudge = (): boolean => nudges.dispatchEvent(new Event('nudge'))
   const answer = (): void => {
     const { live, heard, retryAt } = store.get()
@@ -67,14 +74,10 @@ export const shareLive = (store: Store, api: Api): Shared => {
     else if (data === 'nudge') nudge()
     else if (!take(store, data)) post('ask')
   }
-  const fetchOwn = async (): Promise<void> => {
-    if (store.get().live === null && !turns.isReading())
-      take(store, { picture: await api.call('live.read', {}) })
-  }
   let [seen, queued] = [stamp(), stamp()]
   const look = (): void => {
     if (!document.hidden) seen = stamp()
-    if (ageOf(seen) > WAIT.hidden) return turns.leave()
+    if (ageOf(seen) > HIDDEN_MS) return turns.leave()
     const isDeserted =
       !document.hidden && !turns.isReading() && Math.min(ageOf(store.get().heard), ageOf(queued)) > STALE_MS
     if (turns.isQueued() && !isDeserted) return
@@ -82,20 +85,15 @@ export const shareLive = (store: Store, api: Api): Shared => {
     turns.queue(isDeserted)
   }
   const tryNow = (): void => (look(), nudge(), post('nudge'))
-  const end = new AbortController()
   addEventListener('online', tryNow, { signal: end.signal })
   document.addEventListener('visibilitychange', tryNow, { signal: end.signal })
-  const timers = [
-    setInterval(look, 1_000),
-    setTimeout(() => void fetchOwn().catch(() => undefined), WAIT.picture),
-  ]
+  const timer = setInterval(look, 1_000)
   look()
-  post('ask')
   return {
     tryNow,
     stop: () => {
       end.abort()
-      timers.forEach((timer) => clearInterval(timer))
+      clearInterval(timer)
       turns.leave()
       channel.onmessage = null
     },

@@ -86,7 +86,7 @@ export const Add = () => {
     useState<InstallLine | null>(null),
     useRight('operate'),
   ]
-  const arrived = live.hosts.filter(({ enrolledAt }) => line !== null && enrolledAt >= line.token.createdAt)
+  const arrived = live.hosts.filter(({ joinToken }) => joinToken === line?.token.id)
   if (!mayAdd) return <Answer sentence="An operator or an admin can add hosts." />
   return (
     <>

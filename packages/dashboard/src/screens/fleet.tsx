@@ -1,4 +1,4 @@
-import { useState } from 'preact/hooks'
+import { useMemo, useState } from 'preact/hooks'
 import type { LiveCluster, LiveHost } from '@drover/protocol'
 import { type Answer as Told, byName, canLose, count, heardOf, isSilent, spareOf } from '@drover/protocol/say'
 import { differences } from '../differences.ts'
@@ -54,7 +54,7 @@ const Clusters = ({ told }: { readonly told: readonly Told[] }) => {
   const [{ clusters, hosts }, [isOpen, setOpen]] = [page.live, useState(false)]
   const ranks = new Map(told.map(({ cluster }, at) => [cluster, at] as const).toReversed())
   const rankOf = ({ name }: LiveCluster): number => ranks.get(name) ?? told.length
-  const members = Map.groupBy(hosts, ({ cluster }) => cluster)
+  const members = useMemo(() => Map.groupBy(hosts, ({ cluster }) => cluster), [hosts])
   const shown = clusters.filter(({ name }) => isOpen || clusters.length <= MOST.clusters || ranks.has(name))
   const rows = shown
     .toSorted((a, b) => rankOf(a) - rankOf(b) || byName(a.name, b.name))
@@ -80,7 +80,10 @@ const Clusters = ({ told }: { readonly told: readonly Told[] }) => {
 
 const Differences = () => {
   const { live, now } = usePage()
-  const { usual, alike, rest } = differences(live.hosts, now)
+  const { usual, alike, rest } = useMemo(
+    () => differences(live.hosts, now),
+    [live.hosts, Math.floor(now / 60_000)],
+  )
   const rows = rest.slice(0, MOST.differences).map(({ key, what, means, hosts }) => ({
     key,
     cells: () => [

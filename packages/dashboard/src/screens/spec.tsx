@@ -48,12 +48,17 @@ const Upkeep = ({ cluster: { name } }: Props) => {
   )
 }
 
-const sentenceOf = ({ name, run, waits }: LiveCluster) => {
+const sentenceOf = ({ name, run, differs, waits }: LiveCluster) => {
   if (run !== null) return { mark: 'work', sentence: `A run on ${name} isn't finished.` } as const
-  if (waits.length === 0) return { mark: 'well', sentence: `This is the approved spec of ${name}.` } as const
+  if (differs.length > 0)
+    return {
+      mark: 'ask',
+      sentence: `${name} doesn't match its spec on ${shortNames(differs)}: plan it again.`,
+    } as const
+  if (waits.length === 0) return { mark: 'well', sentence: `${name} matches its spec.` } as const
   return {
     mark: 'wait',
-    sentence: `Drover can't tell whether ${shortNames(waits.flatMap(({ on }) => on))} match the spec of ${name}.`,
+    sentence: `Drover can't tell whether ${name} matches its spec on ${shortNames([...new Set(waits.flatMap(({ on }) => on))])}.`,
   } as const
 }
 

@@ -34,6 +34,7 @@ const LiveClusterSchema = z
       .strictObject({ forecast: z.string(), does: z.array(SaidSchema), since: TimeSchema })
       .nullable()
       .describe('a plan that is waiting for approval'),
+    differs: z.array(z.string()).describe('hosts on which its approved spec asks for a step'),
     waits: z.array(WaitSchema),
     findings: z.array(FindingSchema),
   })
@@ -50,6 +51,7 @@ const LiveHostSchema = z
     member: z.enum(['voter', 'learner']).nullable(),
     leads: z.boolean(),
     enrolledAt: TimeSchema,
+    joinToken: z.string().nullable().describe('the id of the one in its install line'),
     silentSince: TimeSchema.nullable().describe('null: its Drover agent is connected'),
     others: z
       .strictObject({ node: z.enum(['ready', 'notReady']).nullable(), reached: z.boolean().nullable() })

@@ -1,10 +1,10 @@
-const NUMBER = /\d+/y
-
 const isDigit = (code: number): boolean => code >= 0x30 && code <= 0x39
 
-const numberAt = (text: string, at: number): number => {
-  NUMBER.lastIndex = at
-  return Number(NUMBER.exec(text)?.[0])
+/** The number that begins at a place; NaN where none does. */
+const numberAt = (text: string, from: number): number => {
+  let [at, number] = [from, 0]
+  for (; isDigit(text.charCodeAt(at)); at += 1) number = number * 10 + text.charCodeAt(at) - 0x30
+  return at === from ? Number.NaN : number
 }
 
 /**

@@ -14,15 +14,6 @@ export const NETWORK_SENTENCES = {
     "{unit} on {host} has lost flannel's interface, so its pods are cut off from those of other hosts; it goes whenever {iface} does",
   'finding.unprobed.silent': "{host} didn't answer in time, so paths from and to it weren't probed",
   'finding.unprobed.old': 'the Drover agent on {host} is too old to probe paths',
-  'unfit.family': "it isn't IPv{family}",
-  'unfit.passing': 'the kernel marks it as {how}',
-  'unfit.floating': 'the host never sends from it, as with an address that floats between hosts',
-  'unfit.route': "its interface doesn't have the default route, and the spec names no network",
-  'unfit.network': 'the spec names {network}',
-  'unfit.second':
-    'it would do as well; a fixed address comes first, then the lower one, and a host keeps the one it has',
-  'address.found': 'its Node had this address when Drover took it over',
-  'address.moved': '{host} uses {ip} on {iface}, since it no longer has {had}',
   'why.moved':
     "{host} has {ip} instead of {had} now, and an etcd member can't change its address: it leaves and joins again",
   'finding.address-gone':

@@ -1,5 +1,7 @@
 import { ADDON_SENTENCES } from './addon-sentences.ts'
 import { CHECK_SENTENCES } from './check-sentences.ts'
+import { CHOICE_SENTENCES } from './choice-sentences.ts'
+import { EVENT_SENTENCES } from './event-sentences.ts'
 import { LOG_SENTENCES } from './log-sentences.ts'
 import { NETWORK_SENTENCES } from './network-sentences.ts'
 import { NODE_SENTENCES } from './node-sentences.ts'
@@ -24,6 +26,8 @@ export const SENTENCES = {
   ...PORT_SENTENCES,
   ...CHECK_SENTENCES,
   ...RUN_SENTENCES,
+  ...EVENT_SENTENCES,
+  ...CHOICE_SENTENCES,
   ...SPEC_SENTENCES,
   ...LOG_SENTENCES,
   ...OUTLINE_SENTENCES,

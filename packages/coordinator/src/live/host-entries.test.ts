@@ -1,0 +1,22 @@
+import { call } from '@drover/test/kit/coordinator/call.ts'
+import { tellFacts } from '@drover/test/kit/coordinator/scripted-host.ts'
+import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
+import { expect, it } from 'vitest'
+import { createHostEntries } from './host-entries.ts'
+
+const at = useSite()
+
+it('gives the same list after a report with nothing new, and a new entry only for a host that changed', async () => {
+  const { coordinator, site } = at
+  const { world } = coordinator.context
+  const [hostsWith, [one, two]] = [createHostEntries(world), site.hosts]
+  const before = hostsWith(new Map())
+  coordinator.clock.advance(1_000)
+  await tellFacts(coordinator, one, site.nodes)
+  expect(hostsWith(new Map())).toBe(before)
+  world.live.set(two.id, { online: true, onlineAt: 0, clockOffsetMs: 9_000 })
+  const after = hostsWith(new Map())
+  expect([after[0] === before[0], after[1]?.clockMs]).toEqual([true, 9_000])
+  await call(coordinator, 'DELETE /api/v1/hosts/node-1', { token: at.admin })
+  expect(hostsWith(new Map())).toEqual([after[1]])
+})

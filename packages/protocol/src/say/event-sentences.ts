@@ -1,0 +1,29 @@
+/** What is only ever an event. The web page gets events as text, and doesn't have these. */
+export const EVENT_SENTENCES = {
+  'cluster.restored':
+    'cluster {cluster} has been restored from snapshot {snapshot}: {was} objects in the snapshot, {now} now',
+  'cluster.released': 'cluster {cluster} is no longer managed by Drover; k3s keeps running on its hosts',
+  'cluster.rotated': 'Drover has replaced {what} of cluster {cluster}',
+  'cluster.deleted': 'cluster {cluster} has been deleted; its hosts are free',
+  'snapshot.copied':
+    'the coordinator has copied snapshot {name} of {cluster} ({bytes} bytes) and checked that the copy opens',
+  'snapshot.copy-dropped': 'the copy of snapshot {name} of {cluster} was removed: {why}',
+  'order.sent': '{kind} sent to {host}',
+  'order.done': '{kind} done on {host} in {seconds} s',
+  'order.failed': '{kind} failed on {host}: {message}',
+  'order.refused': '{host} refused {kind}: {message}',
+  'order.overtaken':
+    '{kind} withdrawn before {host} started it: another change of members is in progress, and this one waits its turn',
+  'schedule.done': 'on {host}, schedule {schedule} took the snapshot planned for {planned}',
+  'schedule.failed':
+    "on {host}, schedule {schedule} didn't take the snapshot planned for {planned}: {message}",
+  'schedule.pruned':
+    'on {host}, schedule {schedule} removed its snapshot of {planned}: there are newer good ones',
+  'schedule.prune-failed':
+    "on {host}, schedule {schedule} couldn't remove its snapshot of {planned}: {message}",
+  'schedule.tidied': 'on {host}, removed old data that Drover had kept from earlier changes: {names}',
+  'schedule.tidy-failed':
+    "on {host}, couldn't remove old data that Drover had kept from earlier changes: {message}",
+  'token.made': '{who} created API token {id} for {name}, with the role {role}',
+  'token.ended': 'API token {id} of {name} no longer works: {why}',
+} as const

@@ -1,0 +1,33 @@
+import { makeToken, tokenSigningKey } from '@drover/protocol/node'
+import { insertJoinToken } from '../../../packages/coordinator/src/store/join-tokens.ts'
+import type { TestCoordinator } from './coordinator.ts'
+
+/** What a host that comes with a token may become. */
+export type Limits = { readonly role?: 'server' | 'agent'; readonly cluster?: string }
+
+/** Stores a join token for one host, and gives its id. */
+export const joinTokenFor = async (
+  coordinator: TestCoordinator,
+  labels: Readonly<Record<string, string>>,
+  limits: Limits,
+): Promise<string> => {
+  const { context, clock } = coordinator
+  const token = makeToken('join')
+  await coordinator.token('operator')
+  await insertJoinToken(context.db, {
+    id: token.id,
+    publicKey: tokenSigningKey(token).publicKey,
+    usesLeft: 1,
+    role: limits.role ?? 'any',
+    cluster: limits.cluster ?? null,
+    cidrs: [],
+    labels,
+    approve: 'auto',
+    replaces: null,
+    createdBy: 'operator-person',
+    createdAt: clock.now(),
+    expiresAt: clock.now() + 60_000,
+    revokedAt: null,
+  })
+  return token.id
+}
