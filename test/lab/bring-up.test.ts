@@ -187,6 +187,13 @@ describe.skipIf(skipOrFail())('two bare hosts become a cluster and bare hosts ag
     expect(readFileSync(join(site.place, 'coordinator.log'), 'utf8')).not.toContain('client-key-data')
   })
 
+  test('both hosts have recorded a line of the audit log', async () => {
+    const verified = (): Promise<string> => site.must(['audit', 'verify'])
+    await expect
+      .poll(verified, { timeout: 60_000, interval: 2_000 })
+      .toMatch(/recorded by (?:one, two|two, one)\./)
+  })
+
   test('the same spec again is quiet, and k3s was initialised and started once', async () => {
     const again = await site.drover(['apply', '-f', join(site.place, 'small.yaml')])
     expect(again.code).toBe(0)

@@ -9,6 +9,7 @@ import type { Context } from './context.ts'
 import { createContext, type StartOptions } from './create-context.ts'
 import { createDecide } from './enrol/decide.ts'
 import { createHub, type Hub, type HubPolicy } from './hub/index.ts'
+import { keepHeadsTold } from './intake/audit-witnesses.ts'
 import { createHandlers } from './intake/handlers.ts'
 import { createSessionEvents } from './intake/sessions.ts'
 import { renewSeals } from './copies/renew-seals.ts'
@@ -56,6 +57,7 @@ export const start = async ({
   const stopPolicies = keepPolicies(context)
   const stopForetelling = keepForetelling(context)
   const stopChecks = keepNetworkChecked(context)
+  const stopHeads = keepHeadsTold(context)
   const stopNotifying = keepNotifying(context)
   loop.wake(null)
   log.info(
@@ -65,6 +67,7 @@ export const start = async ({
   const stop = async (): Promise<void> => {
     stopBackups()
     stopChecks()
+    stopHeads()
     await stopNotifying()
     await stopRenewal()
     await stopHistory()

@@ -385,7 +385,8 @@ export {
   STATIC_CHARTS,
 } from './k3s/charts.ts'
 export { PACKAGE_SETS, type PackageManager, type PackageSet, packagesMark } from './k3s/packages.ts'
-export { type AuditEntry, AuditEntrySchema, type LogEntry } from './resources/audit.ts'
+export { type AuditHead, AuditHeadSchema, HEADS_KEPT } from './messages/audit-heads.ts'
+export { type AuditEntry, AuditEntrySchema, type AuditWitness, type LogEntry } from './resources/audit.ts'
 export type { Live, LiveChange, LiveCluster, LiveHost } from './resources/live.ts'
 export type { ClusterShape, Outline, SpecText } from './resources/outline.ts'
 export {

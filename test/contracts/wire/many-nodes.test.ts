@@ -128,6 +128,7 @@ describe('a server whose API shows 1,200 nodes with the longest names', () => {
             keepsJournal: () => true,
           },
           paths: createPathProber(loopbackHost()),
+          heads: { keep: async () => undefined, read: async () => [] },
         },
         orders: () => ({
           submit: async () => undefined,

@@ -132,6 +132,7 @@ const answerForOthers: Lie = async (coordinator, rogue) => {
     const deaf = { re: id, ports: [], hasTunnel: false, overlay: null, pod: null }
     await coordinator.handlers['paths.listening'](sessionOf(coordinator, rogue), deaf, arrival)
     await coordinator.handlers['paths.probed'](sessionOf(coordinator, rogue), { re: id, paths: [] }, arrival)
+    await coordinator.handlers['audit.heads'](sessionOf(coordinator, rogue), { re: id, heads: [] }, arrival)
   }
 }
 
@@ -171,4 +172,5 @@ export const LYING_MESSAGES: Readonly<Record<ToCoordinator, Lie>> = {
   probed: answerForOthers,
   'paths.listening': answerForOthers,
   'paths.probed': answerForOthers,
+  'audit.heads': answerForOthers,
 }

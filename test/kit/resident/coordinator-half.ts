@@ -126,6 +126,7 @@ const hubOf = (self: Pick<CoordinatorHalf, 'key' | 'pin' | 'url'>, told: Told): 
       probed: take('probed'),
       'paths.listening': take('paths.listening'),
       'paths.probed': take('paths.probed'),
+      'audit.heads': take('audit.heads'),
     },
     policy: { classes: { inventory: 'inventory', 'logs.chunk': 'log' } },
     events: {

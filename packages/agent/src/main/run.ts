@@ -12,6 +12,7 @@ import { hostProxies } from '../host/real/host-proxies.ts'
 import { realLogSources } from '../host/real/log-sources.ts'
 import { createRealHost } from '../host/real/real-host.ts'
 import { showState } from '../resident/agent-state.ts'
+import { auditHeadsAt } from '../resident/audit-heads.ts'
 import { countBoot } from '../resident/boot-count.ts'
 import { type FollowedCoordinator, openFollowed } from '../resident/followed-coordinator.ts'
 import { createHelloFacts, displayName } from '../resident/hello-facts.ts'
@@ -131,7 +132,11 @@ const serve = async ({ version, paths, config, keys, store, followed }: Parts): 
       journalHead: () => readHead(host),
       maxEpochSeen: async () => Math.max(store.epoch(), (await readFences(host)).epoch),
     }),
-    asked: { logs: realLogSources(host), paths: createPathProber(probedHost(host)) },
+    asked: {
+      logs: realLogSources(host),
+      paths: createPathProber(probedHost(host)),
+      heads: auditHeadsAt(`${paths.state}/audit-heads.json`, log),
+    },
     orders: ({ onReport, serverNow }) =>
       createOrders({
         host,

@@ -1,6 +1,7 @@
 import type { ForAgent, FromAgent, ToAgent, ToCoordinator } from '@drover/protocol'
 import type { LogSources } from '../host/log-sources.ts'
 import type { Orders } from '../runner/executor.ts'
+import type { AuditHeads } from './audit-heads.ts'
 import { collectYoung } from './collect-young.ts'
 import type { startFactsReporter } from './facts-reporter.ts'
 import type { startInventoryReporter } from './inventory-reporter.ts'
@@ -15,6 +16,7 @@ export type Handlers = { readonly [T in ToAgent]: (body: ForAgent<T>) => Promise
 type HandlerParts = {
   readonly logs: LogSources
   readonly paths: PathProber
+  readonly heads: AuditHeads
   readonly orders: Orders
   readonly facts: ReturnType<typeof startFactsReporter>
   readonly inventory: ReturnType<typeof startInventoryReporter>
@@ -26,6 +28,7 @@ type HandlerParts = {
 export const handlersOf = ({
   logs,
   paths,
+  heads,
   orders,
   facts,
   inventory,
@@ -54,6 +57,13 @@ export const handlersOf = ({
     probe: (body) => answer('probed', whole(probe(body))),
     'paths.listen': (body) => answer('paths.listening', whole(paths.listen(body, orders.open() === 0))),
     'paths.probe': (body) => answer('paths.probed', whole(paths.probe(body))),
+    // A full disk is no reason to end the session.
+    'audit.keep': (head) => heads.keep(head).catch(onError),
+    'audit.read': ({ id }) =>
+      answer(
+        'audit.heads',
+        heads.read().then((kept) => [{ re: id, heads: kept }]),
+      ),
   }
 }
 

@@ -16,6 +16,7 @@ import { eventually } from '../../../../test/kit/wire/eventually.ts'
 import { readConfig } from '../config.ts'
 import type { LinkState } from '../link/index.ts'
 import type { Orders } from '../runner/executor.ts'
+import { auditHeadsAt } from './audit-heads.ts'
 import { openLinkStore } from './link-store.ts'
 import { openNodeKeys } from './node-keys.ts'
 import { createPathProber } from './paths/path-prober.ts'
@@ -88,6 +89,7 @@ describe('runResident against the half of a coordinator', () => {
           keepsJournal: () => true,
         },
         paths: createPathProber(loopbackHost()),
+        heads: auditHeadsAt(join(folder, 'audit-heads.json'), () => undefined),
       },
       orders: executor.make,
       facts: () => ({
@@ -206,6 +208,10 @@ describe('runResident against the half of a coordinator', () => {
     await eventually('a fresh inventory', () =>
       asked.some(({ fresh, sections }) => fresh && sections.length === 0),
     )
+    const head = { seq: 4, digest: 'd', at: 1 }
+    await coordinator.send('audit.keep', head)
+    await coordinator.send('audit.read', { id: 'a' })
+    expect((await heard('audit.heads')).body).toEqual({ re: 'a', heads: [head] })
     await coordinator.send('logs.read', { id: 'q', unit: 'k3s', lines: 10 })
     expect((await heard('logs.chunk')).body).toEqual({ re: 'q', lines: ['one', 'two'], end: true })
     const question = { id: 's', component: 'etcd', sinceS: null, lines: 10, bytes: 1000 } as const

@@ -13,6 +13,7 @@ import type { LogSources } from '../host/log-sources.ts'
 import type { InventoryLine } from '../inventory/inventory-line.ts'
 import type { Orders } from '../runner/executor.ts'
 import { connect, type Link, LinkClosed, type LinkOptions, type LinkState } from '../link/index.ts'
+import type { AuditHeads } from './audit-heads.ts'
 import { collectYoung } from './collect-young.ts'
 import { startFactsReporter } from './facts-reporter.ts'
 import { type Handlers, handlersOf } from './handlers.ts'
@@ -30,7 +31,7 @@ export type ResidentOptions = {
   /** What HELLO says, read anew for each connection. */
   readonly hello: () => Promise<HelloFacts>
   /** What the coordinator's questions are answered from. */
-  readonly asked: { readonly logs: LogSources; readonly paths: PathProber }
+  readonly asked: { readonly logs: LogSources; readonly paths: PathProber; readonly heads: AuditHeads }
   /**
    * Builds the executor; its reports go to the coordinator, whose clock (ms; null while not known) judges
    * expiry.

@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { auditDigest, type AuditEntry } from '@drover/protocol'
+import { auditDigest, type AuditEntry, type AuditWitness } from '@drover/protocol'
 import { createFakeIo, NOW } from '@drover/test/kit/cli/fake-io.ts'
-import { expect, it, onTestFinished } from 'vitest'
+import { beforeEach, expect, it, onTestFinished } from 'vitest'
 import { runCli } from '../program.ts'
 
 const LINE = {
@@ -28,12 +28,19 @@ const chain = (who = 'ben'): AuditEntry[] =>
   }, [])
 const HEAD = ['--head', `4:${String(chain()[3]?.digest)}`]
 
+const site = { witnesses: [] as AuditWitness[] }
+beforeEach(() => void (site.witnesses = []))
+
 const run = async (lines: readonly AuditEntry[], ...args: readonly string[]): Promise<string> => {
   const pages = [0, NOW - 7 * 86_400_000].map(
     (since) => [`GET /api/v1/audit?since=${String(since)}`, lines] as const,
   )
   const io = createFakeIo({
-    answers: { ...Object.fromEntries(pages), [`GET /api/v1/audit?after=${String(lines.at(-1)?.seq)}`]: [] },
+    answers: {
+      ...Object.fromEntries(pages),
+      'GET /api/v1/audit/witnesses': site.witnesses,
+      [`GET /api/v1/audit?after=${String(lines.at(-1)?.seq)}`]: [],
+    },
   })
   return `${String(await runCli(args, io))} ${io.said.out}${io.said.err}`
 }
@@ -47,6 +54,22 @@ it.each<[AuditEntry[], RegExp]>([
   [chain().slice(0, 3), /^3 .*doesn't have the line of --head/],
   [chain('anna'), /^3 .*doesn't have the line of --head/],
 ])('verify: %#', async (lines, words) => expect(await run(lines, 'audit', 'verify', ...HEAD)).toMatch(words))
+
+it('holds the log against what hosts recorded, as far back as it is told to', async () => {
+  const heads = chain().map(({ seq, digest }) => ({ seq, digest, at: NOW - 2 * 86_400_000 }))
+  site.witnesses = [
+    { host: 'node-1', heads },
+    { host: 'node-2', heads: null },
+  ]
+  expect(await run(chain(), 'audit', 'verify')).toMatch(/^0 .*recorded by node-1. node-2 didn't answer/)
+  for (const lines of [chain().slice(0, 3), chain('anna'), []])
+    expect(await run(lines, 'audit', 'verify')).toMatch(
+      /^3 .*the line 4 that node-1 recorded at 20.*--since/s,
+    )
+  expect(await run(chain('anna'), 'audit', 'verify', '--since', '1d')).toMatch(
+    /^0 .*No connected host has a record/,
+  )
+})
 
 it('verifies what it exports, wherever that begins', async () => {
   const folder = mkdtempSync(`${tmpdir()}/drover-audit-`)

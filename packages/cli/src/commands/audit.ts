@@ -1,6 +1,6 @@
 import { open } from 'node:fs/promises'
 import { Argument } from 'commander'
-import { AUDIT_DAYS, type AuditEntry, AuditEntrySchema, findBreak } from '@drover/protocol'
+import { AUDIT_DAYS, type AuditEntry, AuditEntrySchema, type AuditHead, findBreak } from '@drover/protocol'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import type { Io } from '../io.ts'
@@ -10,10 +10,9 @@ import { minutesOf } from './install-line.ts'
 
 type Options = { readonly since?: string; readonly head?: string }
 
-const broken = (what: string): CliError =>
+const broken = (what: string, more = ''): CliError =>
   new CliError(3, `the audit log is broken: ${what}`, {
-    remedy:
-      "Somebody has changed it, or the coordinator's database was restored from a backup: compare it with an export.",
+    remedy: `Somebody has changed it, or the coordinator's database was restored from a backup: compare it with an export.${more}`,
   })
 
 const parsed = (line: string): unknown => {
@@ -36,36 +35,70 @@ async function* readExport(path: string): AsyncGenerator<AuditEntry> {
   }
 }
 
-const headOf = ({ seq, digest }: AuditEntry): string => `${String(seq)}:${digest}`
+const headOf = ({ seq, digest }: Pick<AuditHead, 'seq' | 'digest'>): string => `${String(seq)}:${digest}`
 
-/** Goes along the chain; gives its ends, and whether a line is the head that was noted. */
-const walk = async (entries: AsyncIterable<AuditEntry>, head: string | undefined) => {
-  const seen = {
-    first: null as AuditEntry | null,
-    last: null as AuditEntry | null,
-    hasHead: head === undefined,
-  }
+/** Goes along the chain; gives its ends, and which of these heads it doesn't have. */
+const walk = async (entries: AsyncIterable<AuditEntry>, heads: readonly string[]) => {
+  const seen = { first: null as AuditEntry | null, last: null as AuditEntry | null, lacks: new Set(heads) }
   for await (const entry of entries) {
     const fault = findBreak(seen.last, entry)
     if (fault !== null) throw broken(fault)
-    Object.assign(seen, {
-      first: seen.first ?? entry,
-      last: entry,
-      hasHead: seen.hasHead || headOf(entry) === head,
-    })
+    Object.assign(seen, { first: seen.first ?? entry, last: entry })
+    seen.lacks.delete(headOf(entry))
   }
   return seen
 }
 
+/** The heads that hosts were told from a time on, and words for who was asked. */
+const askWitnesses = async (io: Io, from: number) => {
+  const all = await io.client().call('audit.witnesses', { query: {} })
+  const told = all.flatMap(({ host, heads }) =>
+    (heads ?? []).filter(({ at }) => at >= from).map((head) => ({ ...head, host })),
+  )
+  const agree = [...new Set(told.map(({ host }) => host))].join(', ')
+  const lines = [
+    agree === '' ? 'No connected host has a record of it yet.' : `It has the lines recorded by ${agree}.`,
+    ...all.flatMap(({ host, heads }) => (heads === null ? [`${host} didn't answer.`] : [])),
+  ]
+  return { told, words: ` ${lines.join(' ')}` }
+}
+
+const NO_WITNESSES = { told: [], words: '' }
+
+/** Lines before the first one were let go of for their age. */
+const refuseLost = (
+  lacking: readonly (AuditHead & { readonly host: string })[],
+  first: AuditEntry | null,
+): void => {
+  const lost = lacking.findLast(({ seq }) => seq >= (first?.seq ?? 0))
+  if (lost === undefined) return
+  const when = `${new Date(lost.at).toISOString().slice(0, 19)}Z`
+  throw broken(
+    `it doesn't have the line ${String(lost.seq)} that ${lost.host} recorded at ${when}`,
+    ' Once you know why, --since leaves out what hosts recorded earlier.',
+  )
+}
+
+const beginsTooLate = ({ seq, at }: AuditEntry, now: number): boolean =>
+  seq > 1 && now - at < AUDIT_DAYS * 86_400_000
+
+type Check = { readonly file: string | undefined; readonly head: string | undefined; readonly from: number }
+
 /** The chain is checked here, so that it doesn't rest on the coordinator's word. */
-const verify = async (io: Io, file: string | undefined, head: string | undefined): Promise<void> => {
-  const { first, last, hasHead } = await walk(file === undefined ? readAudit(io) : readExport(file), head)
-  if (!hasHead) throw broken("it doesn't have the line of --head")
+const verify = async (io: Io, { file, head, from }: Check): Promise<void> => {
+  const { told, words } = file === undefined ? await askWitnesses(io, from) : NO_WITNESSES
+  const heads = [...told.map(headOf), ...(head === undefined ? [] : [head])]
+  const { first, last, lacks } = await walk(file === undefined ? readAudit(io) : readExport(file), heads)
+  if (lacks.has(head ?? '')) throw broken("it doesn't have the line of --head")
+  refuseLost(
+    told.filter((one) => lacks.has(headOf(one))),
+    first,
+  )
   if (first === null || last === null) return io.out('The audit log is empty.\n')
-  if (file === undefined && first.seq > 1 && io.now() - first.at < AUDIT_DAYS * 86_400_000)
+  if (file === undefined && beginsTooLate(first, io.now()))
     throw broken(`the lines before ${String(first.seq)} are missing`)
   io.out(
-    `Lines ${String(first.seq)} to ${String(last.seq)} are whole. Keep this elsewhere, to see later whether the end was cut off or all was written anew:\ndrover audit verify --head ${headOf(last)}\n`,
+    `Lines ${String(first.seq)} to ${String(last.seq)} are whole.${words}\nKeep this elsewhere, to see later whether the end was cut off or all was written anew:\ndrover audit verify --head ${headOf(last)}\n`,
   )
 }
 
@@ -76,16 +109,17 @@ export const audit: CliCommand = (program, io) => {
     .description('verify the log of who did what, or export it as JSON lines; drover get audit shows it')
     .addArgument(new Argument('<what>', 'verify or export').choices(['verify', 'export']))
     .argument('[file]', "an export to verify, instead of the coordinator's log")
-    .option('--since <time>', 'export only so far back, such as 30d')
+    .option('--since <time>', 'export, or compare with what hosts recorded, only so far back, such as 30d')
     .option('--head <line>', 'verify that it still has this line, as an earlier verify printed it')
     .action(async (what: string, file: string | undefined, { since, head }: Options) => {
+      const from = since === undefined ? 0 : io.now() - minutesOf(since) * 60_000
       if (what === 'verify') {
-        if (since !== undefined) throw new CliError(2, '--since only works with drover audit export')
-        return verify(io, file, head)
+        if (since !== undefined && file !== undefined)
+          throw new CliError(2, 'an export is verified whole: leave out --since')
+        return verify(io, { file, head, from })
       }
       if (file !== undefined || head !== undefined)
         throw new CliError(2, 'use: drover audit export [--since 30d] > FILE')
-      const from = since === undefined ? 0 : io.now() - minutesOf(since) * 60_000
       for await (const entry of readAudit(io, from)) io.out(jsonLine(entry))
     })
 }

@@ -1,6 +1,7 @@
 import { type AuditEntry, type Event, type LogEntry, render } from '@drover/protocol'
 import { deedText } from '@drover/protocol/say'
 import type { Context } from '../context.ts'
+import { askAuditWitnesses } from '../intake/audit-witnesses.ts'
 import { type LogWanted, readAudit, readDeeds } from '../store/audit.ts'
 import { readEventsBack } from '../store/events.ts'
 import { membersOf } from '../world/world.ts'
@@ -58,6 +59,8 @@ const merge = (lists: readonly [Line[], Line[]], from: readonly number[]) => {
 export const audit: Handlers<'audit'> = {
   'audit.list': async ({ db }, { query: { after = 0, since = 0, limit = MOST } }) =>
     readAudit(db, { after: Number(after), since: Number(since), limit: Math.min(MOST, Number(limit)) }),
+
+  'audit.witnesses': (context) => askAuditWitnesses(context),
 
   'audit.log': async (context, { query: { before, by, cluster = null, host = null }, principal }) => {
     const [deed = NEWEST, event = NEWEST] = before?.split('-').map(Number) ?? []

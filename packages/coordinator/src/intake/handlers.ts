@@ -47,6 +47,7 @@ export const createHandlers = (context: Context): HubHandlers<typeof TO_COORDINA
     'paths.listening': async (session, part) =>
       takeAnswer(context, session.nodeId, { t: 'paths.listening', part }),
     'paths.probed': async (session, part) => takeAnswer(context, session.nodeId, { t: 'paths.probed', part }),
+    'audit.heads': async (session, part) => takeAnswer(context, session.nodeId, { t: 'audit.heads', part }),
     'logs.found': async (session, part) => takeAnswer(context, session.nodeId, { t: 'logs.found', part }),
   }
 }

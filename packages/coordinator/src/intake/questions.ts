@@ -6,6 +6,7 @@ export const ANSWERS = {
   'logs.search': 'logs.found',
   'paths.listen': 'paths.listening',
   'paths.probe': 'paths.probed',
+  'audit.read': 'audit.heads',
 } as const
 /** See {@link ANSWERS}. */
 export type Question = keyof typeof ANSWERS

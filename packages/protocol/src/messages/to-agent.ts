@@ -1,4 +1,5 @@
 import * as z from 'zod'
+import { AuditHeadSchema } from './audit-heads.ts'
 import { SearchLogsSchema } from './component-logs.ts'
 import { ListenSchema, ProbePathsSchema } from './paths.ts'
 import { ProbeSchema } from './probe.ts'
@@ -21,6 +22,8 @@ export const TO_AGENT = {
   'logs.search': SearchLogsSchema,
   'paths.listen': ListenSchema,
   'paths.probe': ProbePathsSchema,
+  'audit.keep': AuditHeadSchema,
+  'audit.read': z.strictObject({ id: z.string().max(64) }),
 } as const
 /** Name of a message to an agent. */
 export type ToAgent = keyof typeof TO_AGENT

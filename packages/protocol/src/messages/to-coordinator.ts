@@ -1,5 +1,6 @@
 import * as z from 'zod'
 import { INVENTORY_SECTIONS, InventorySchema } from '../inventory/index.ts'
+import { AuditHeadsSchema } from './audit-heads.ts'
 import { LogsFoundSchema } from './component-logs.ts'
 import { HostFactsMessageSchema } from './facts.ts'
 import { NodesMessageSchema } from './nodes.ts'
@@ -27,6 +28,7 @@ export const TO_COORDINATOR = {
   'logs.found': LogsFoundSchema,
   'paths.listening': ListeningSchema,
   'paths.probed': PathsProbedSchema,
+  'audit.heads': z.strictObject({ re: z.string().max(64), heads: AuditHeadsSchema }),
 } as const
 /** Name of a message from an agent. */
 export type ToCoordinator = keyof typeof TO_COORDINATOR

@@ -1,5 +1,6 @@
 import * as z from 'zod'
 import { ClusterNameSchema, NameSchema, TimeSchema } from '../ids.ts'
+import { AuditHeadsSchema } from '../messages/audit-heads.ts'
 import { EventSeqSchema } from './event.ts'
 import { ListQuerySchema } from './list-query.ts'
 
@@ -26,6 +27,13 @@ export const AuditEntrySchema = z
   .meta({ id: 'AuditEntry' })
 /** See {@link AuditEntrySchema}. */
 export type AuditEntry = z.infer<typeof AuditEntrySchema>
+
+/** What a host was told of the audit log since it enrolled. */
+export const AuditWitnessSchema = z
+  .strictObject({ host: z.string(), heads: AuditHeadsSchema.nullable().describe("null: it didn't answer") })
+  .meta({ id: 'AuditWitness' })
+/** See {@link AuditWitnessSchema}. */
+export type AuditWitness = z.infer<typeof AuditWitnessSchema>
 
 /** Query of GET …/audit. */
 export const AuditQuerySchema = ListQuerySchema.extend({

@@ -131,6 +131,7 @@ export const ANSWERS: { readonly [K in RouteName]: Answers } = {
   },
   'audit.log': { good: 'A page of the log' },
   'audit.list': { good: 'The lines' },
+  'audit.witnesses': { good: 'The hosts that were asked, each with what it keeps' },
   'metrics.read': { good: "The metrics, in Prometheus's text format", media: 'text/plain' },
   'receiver.list': { good: 'The receivers' },
   'receiver.add': {

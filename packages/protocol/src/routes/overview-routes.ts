@@ -88,6 +88,13 @@ export const OVERVIEW_ROUTES = {
     about: 'site',
     summary: 'Get lines of the audit log, oldest first, 1000 at most',
   },
+  'audit.witnesses': {
+    method: 'GET',
+    path: '/api/v1/audit/witnesses',
+    right: 'read',
+    about: 'site',
+    summary: 'Ask up to five hosts which lines of the audit log they were told of',
+  },
   'metrics.read': {
     method: 'GET',
     path: '/metrics',

@@ -10,7 +10,13 @@ import {
 import { ProbedSchema } from '../messages/probe.ts'
 import { AccessBodySchema, AccessSchema, LoginSchema } from '../resources/access.ts'
 import { ArtifactQuerySchema, ArtifactRemovedSchema, ArtifactSchema } from '../resources/artifact.ts'
-import { AuditEntrySchema, AuditQuerySchema, LogQuerySchema, LogSchema } from '../resources/audit.ts'
+import {
+  AuditEntrySchema,
+  AuditQuerySchema,
+  AuditWitnessSchema,
+  LogQuerySchema,
+  LogSchema,
+} from '../resources/audit.ts'
 import { CertificatesShownSchema } from '../resources/certificates.ts'
 import {
   AdoptionBodySchema,
@@ -203,6 +209,7 @@ export const SHAPES = {
   'finding.remedies': { query: RemediesQuerySchema, answer: z.record(z.string(), z.string()) },
   'audit.log': { query: LogQuerySchema, answer: LogSchema },
   'audit.list': { query: AuditQuerySchema, answer: z.array(AuditEntrySchema) },
+  'audit.witnesses': { query: ListQuerySchema, answer: z.array(AuditWitnessSchema) },
   'metrics.read': {},
   'receiver.list': { query: ListQuerySchema, answer: z.array(ReceiverSchema) },
   'receiver.add': { body: ReceiverBodySchema, answer: NewReceiverSchema },

@@ -83,6 +83,7 @@ it('has these routes, with their right, their status and their budget: old clien
       "GET /api/v1/remedies read 200 general",
       "GET /api/v1/log read 200 general",
       "GET /api/v1/audit read 200 general",
+      "GET /api/v1/audit/witnesses read 200 general",
       "GET /metrics read 200 general",
       "GET /api/v1/receivers read 200 general",
       "POST /api/v1/receivers admin 201 general",

@@ -1,0 +1,48 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { HEADS_KEPT, TO_COORDINATOR } from '@drover/protocol'
+import { expect, it, onTestFinished } from 'vitest'
+import { auditHeadsAt } from './audit-heads.ts'
+
+const DAY = 86_400_000
+const headOf = (seq: number) => ({ seq, digest: String(seq).padStart(64, '0'), at: 1_800_000_000_000 })
+
+const open = () => {
+  const folder = mkdtempSync(join(tmpdir(), 'drover-heads-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const [path, lines, clock] = [join(folder, 'audit-heads.json'), [] as string[], { now: 0 }]
+  const log = (line: string): void => void lines.push(line)
+  return { path, lines, clock, heads: auditHeadsAt(path, log, () => clock.now) }
+}
+
+it('keeps each head once, and the first of a day however many follow', async () => {
+  const { heads, clock } = open()
+  for (const seq of [1, 1, 2]) await heads.keep(headOf(seq))
+  expect(await heads.read()).toEqual([headOf(1), headOf(2)])
+  clock.now = DAY
+  for (let seq = 3; seq <= 50; seq += 1) await heads.keep(headOf(seq))
+  const kept = (await heads.read()).map(({ seq }) => seq)
+  expect([kept.slice(0, 3), kept.length]).toEqual([[1, 3, 19], 2 + HEADS_KEPT.newest])
+})
+
+it('forgets the oldest day after a year, and all that it keeps is one message', async () => {
+  const { heads, clock, path } = open()
+  const year = Array.from({ length: HEADS_KEPT.days }, (_, day) => ({ ...headOf(day + 1), day }))
+  writeFileSync(path, JSON.stringify({ heads: year }))
+  clock.now = HEADS_KEPT.days * DAY
+  for (let seq = 1_000; seq < 1_040; seq += 1) await heads.keep(headOf(seq))
+  const told = TO_COORDINATOR['audit.heads'].parse({ re: 'q', heads: await heads.read() })
+  expect([told.heads[0]?.seq, told.heads.length]).toEqual([2, HEADS_KEPT.days + HEADS_KEPT.newest])
+  expect(JSON.stringify(told).length).toBeLessThan(49_152)
+})
+
+it('sets a damaged file aside, and begins again', async () => {
+  const { heads, path, lines } = open()
+  writeFileSync(path, '{"heads":[')
+  await heads.keep(headOf(7))
+  expect([await heads.read(), lines]).toEqual([
+    [headOf(7)],
+    [expect.stringContaining('audit-heads.json.damaged')],
+  ])
+})

@@ -1,0 +1,63 @@
+import { type AuditHead, type AuditWitness, DroverError } from '@drover/protocol'
+import type { Context } from '../context.ts'
+import type { HubSession } from '../hub/index.ts'
+import { readAuditHead } from '../store/audit.ts'
+import type { HostRow } from '../store/hosts.ts'
+import { askHost } from './ask-host.ts'
+
+/**
+ * In ms: between two looks for a new head, and between two heads for one host, since each is a write to its
+ * disk.
+ */
+const EVERY = { look: 10_000, head: 300_000 } as const
+/** So many hosts are asked for what they keep: those that have been there longest. */
+const ASKED = 5
+
+const witnessesOf = ({ world, hub }: Context): { readonly host: HostRow; readonly session: HubSession }[] =>
+  [...world.hosts.values()].flatMap((host) => {
+    const session = host.state === 'active' ? hub().session(host.id) : undefined
+    return session?.hello.takes?.includes('audit.keep') === true ? [{ host, session }] : []
+  })
+
+/** Gives a way to tell the newest line of the audit log to each connected host that hasn't been told of it. */
+export const createHeadTeller = (context: Context): (() => Promise<void>) => {
+  const told = new WeakMap<HubSession, AuditHead>()
+  return async () => {
+    const head = { ...(await readAuditHead(context.db)), at: context.now() }
+    for (const { session } of witnessesOf(context)) {
+      const { seq = 0, at = -Infinity } = told.get(session) ?? {}
+      if (head.seq === seq || head.at - at < EVERY.head) continue
+      told.set(session, head)
+      session.send('audit.keep', head).catch(() => undefined) // its next session is told again
+    }
+  }
+}
+
+/** Tells the hosts now and then; returns how to stop. */
+export const keepHeadsTold = (context: Context): (() => void) => {
+  const tell = createHeadTeller(context)
+  const failed = (error: unknown): void =>
+    context.log.error({ error }, "the hosts can't be told the head of the audit log; Drover tries again")
+  const timer = setInterval(() => void tell().catch(failed), EVERY.look).unref()
+  return () => clearInterval(timer)
+}
+
+/** What it was told before it enrolled is of another coordinator's log. */
+const headsOf = (context: Context, host: HostRow): Promise<AuditHead[] | null> =>
+  askHost(context, host, {
+    t: 'audit.read',
+    body: {},
+    take: ({ heads }) => heads.filter(({ at }) => at >= host.enrolledAt),
+  }).catch((error: unknown) => {
+    if (error instanceof DroverError) return null
+    throw error
+  })
+
+/** What some hosts remember of the audit log. */
+export const askAuditWitnesses = (context: Context): Promise<AuditWitness[]> =>
+  Promise.all(
+    witnessesOf(context)
+      .toSorted((a, b) => a.host.enrolledAt - b.host.enrolledAt)
+      .slice(0, ASKED)
+      .map(async ({ host }) => ({ host: host.name, heads: await headsOf(context, host) })),
+  )

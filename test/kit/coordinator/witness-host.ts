@@ -1,0 +1,25 @@
+import { type AuditHead, type HostId, TO_AGENT } from '@drover/protocol'
+import { type AuditHeads, auditHeadsAt } from '../../../packages/agent/src/resident/audit-heads.ts'
+import type { TestCoordinator } from './coordinator.ts'
+
+/** Has a connected host keep heads of the audit log in this file, as a Drover agent does. */
+export const letWitness = (
+  { hub, handlers }: TestCoordinator,
+  id: HostId,
+  path: string,
+): { readonly heads: AuditHeads; readonly told: readonly AuditHead[] } => {
+  const [session, heads, told] = [hub.session(id), auditHeadsAt(path, () => undefined), [] as AuditHead[]]
+  if (session === undefined) throw new Error(`${id} isn't connected`)
+  const { send: note, hello } = session
+  const send: typeof note = async (t, body) => {
+    if (t === 'audit.keep') {
+      told.push(TO_AGENT[t].parse(body))
+      await heads.keep(TO_AGENT[t].parse(body))
+    } else if (t === 'audit.read') {
+      const answer = { re: TO_AGENT[t].parse(body).id, heads: await heads.read() }
+      await handlers['audit.heads'](session, answer, { id: 'heads', waitedMs: 0 })
+    } else await note(t, body)
+  }
+  Object.assign(session, { send, hello: { ...hello, takes: Object.keys(TO_AGENT) } })
+  return { heads, told }
+}
