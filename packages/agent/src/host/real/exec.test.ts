@@ -1,4 +1,9 @@
-import { describe, expect, it } from 'vitest'
+import { execFileSync } from 'node:child_process'
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { setImmediate } from 'node:timers/promises'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { runProgram, toolPath } from './exec.ts'
 
 const sh = (script: string, timeoutMs = 20_000) =>
@@ -61,4 +66,16 @@ describe('toolPath', () => {
     expect(toolPath('no-such-tool')).toBeNull()
     expect(toolPath('node')).not.toBe(process.execPath)
   })
+})
+
+it('reads what is in the pipe, also where this process stood still after the program had ended', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'drover-exec-'))
+  onTestFinished(() => (vi.useRealTimers(), rmSync(folder, { recursive: true })))
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
+  const script = `cd ${folder}; (until [ -e go ]; do sleep 0.01; done; echo all; touch said) &`
+  const ran = runProgram({ file: '/bin/sh', args: ['-c', script], timeoutMs: 60_000 })
+  while (vi.getTimerCount() < 2) await setImmediate()
+  execFileSync('/bin/sh', ['-c', 'touch go; until [ -e said ]; do sleep 0.01; done'], { cwd: folder })
+  vi.advanceTimersByTime(1_000)
+  expect(await ran).toMatchObject({ code: 0, stdout: 'all\n' })
 })

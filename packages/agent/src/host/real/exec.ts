@@ -96,7 +96,8 @@ export const runProgram = (run: Run): Promise<RunResult> =>
       end(null)
     })
     child.on('close', (code) => end(code))
-    child.on('exit', (code) => setTimeout(() => end(code), 1000).unref())
+    // On a busy host that second may pass before the pipes were read at all: they get one more turn.
+    child.on('exit', (code) => setTimeout(() => setImmediate(end, code), 1000).unref())
     child.stdin.on('error', () => undefined)
     child.stdin.end(run.stdin ?? '')
   })
