@@ -86,6 +86,12 @@ test('a coordinator bundle opens SQLite by the binding that lies beside it', asy
   expect(JSON.parse(stdout)).toEqual({ sqlite: { one: 1 }, x509: 'function' })
 })
 
+test('a coordinator bundle has nothing that only a tool of the workspace brings along', async () => {
+  const file = join(folder, 'whole-coordinator.mjs')
+  await bundle({ program: 'coordinator', outFile: file, version: '9.8.7' })
+  expect(readFileSync(file, 'utf8').includes('TEAMCITY_VERSION')).toBe(false) // a word of supports-color
+})
+
 test('a CLI bundle runs alone', async () => {
   const file = await made(
     'cli',

@@ -76,6 +76,8 @@ export const bundle = async ({ program, outFile, version, stdin }: BundleOptions
     minify: true,
     keepNames: program !== 'agent', // class names are read by people in messages; the agent stays small
     plugins: program === 'agent' ? [lazyBuiltins] : [],
+    // debug takes it where it finds it, which depends on how the workspace was installed
+    external: ['supports-color'],
     legalComments: 'none',
     logLevel: 'error',
     define: {
