@@ -1,6 +1,6 @@
 import { call, type TestAnswer } from '@drover/test/kit/coordinator/call.ts'
-import { enrolLarge, LARGE, runState, SMALL, step } from '@drover/test/kit/coordinator/drive.ts'
-import { cutHost } from '@drover/test/kit/coordinator/scripted-host.ts'
+import { driveUntil, enrolLarge, LARGE, runState, SMALL, step } from '@drover/test/kit/coordinator/drive.ts'
+import { cutHost, tellFacts } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { describe, expect, it } from 'vitest'
 
@@ -212,4 +212,20 @@ describe('one server on SQLite', () => {
     expect([sent('snapshot.take'), sent('k3s.to-etcd')]).toEqual([['node-1'], ['node-1']])
     expect((await get('clusters/home/members')).json).toMatchObject({ voters: 3, tolerates: 1 })
   })
+})
+
+it('a deletion goes on where k3s fails on a server after it was approved', async () => {
+  await begin()
+  await until('done')
+  const deletion = { token: world.admin, body: { confirm: 'home' } }
+  const asked = await call(world.coordinator, 'POST /api/v1/clusters/home/deletion', deletion)
+  expect((await approve(asked)).status).toBe(201)
+  const [first] = world.site.hosts
+  Object.assign(first.facts.k3s ?? {}, { state: 'failed' })
+  await tellFacts(world.coordinator, first, world.site.nodes)
+  const { clusters } = world.coordinator.context.world
+  await driveUntil(world.coordinator, world.site, {
+    until: () => !clusters.has('home') || runState(world.coordinator) === 'asking',
+  })
+  expect([clusters.has('home'), sent('k3s.uninstall').length]).toEqual([false, 4])
 })

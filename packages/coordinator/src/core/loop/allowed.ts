@@ -56,15 +56,22 @@ export const approvedKey = ({ key, kind, host, params }: Action): string => {
 /** Of each action: how often the forecast holds it, and how many failures were tolerated before it. */
 type Approved = ReadonlyMap<string, { readonly lines: number; readonly before: number }>
 
+/** A cluster that is being deleted need not stay up. */
+const deletesCluster = (forecast: Forecast | null): boolean =>
+  forecast?.phases.some(({ lines }) =>
+    lines.some(({ action }) => action.kind === 'k3s.uninstall' && action.params.request !== undefined),
+  ) === true
+
 const readApproved = (forecast: Forecast | null): Approved => {
   const approved = new Map<string, { readonly lines: number; readonly before: number }>()
+  const isDeletion = deletesCluster(forecast)
   let tolerated = 0
   for (const phase of forecast?.phases ?? []) {
     for (const { action } of phase.lines) {
       const { lines, before } = approved.get(approvedKey(action)) ?? { lines: 0, before: Infinity }
       approved.set(approvedKey(action), { lines: lines + 1, before: Math.min(before, tolerated) })
     }
-    tolerated = phase.lines.at(-1)?.tolerates ?? tolerated
+    if (!isDeletion) tolerated = phase.lines.at(-1)?.tolerates ?? tolerated
   }
   return approved
 }
