@@ -3,6 +3,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { ClusterSchema } from '@drover/protocol'
+import { tokenPrint } from '@drover/protocol/node'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { saveSnapshot } from '../contracts/k3s/save-snapshot.ts'
 import { ledgerOf } from './drover/ledger-of.ts'
@@ -33,10 +34,9 @@ describe.skipIf(skipOrFail())('three servers go back to a snapshot', () => {
     const at = host(seed)
     mkdirSync(join(at.root, FOLDER), { recursive: true, mode: 0o700 })
     const bytes = await saveSnapshot(at, `${FOLDER}/etcd.db`)
-    const token = createHash('sha256')
-      .update(await at.readFile('/etc/rancher/k3s/drover-server-token'))
-      .digest('hex')
-      .slice(0, 12)
+    const token = tokenPrint(
+      (await at.readFile('/etc/rancher/k3s/drover-server-token')).trim().replace(/^.*:/, ''),
+    )
     const meta = {
       name: 'dear',
       cluster: 'ha-three',
