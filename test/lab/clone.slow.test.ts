@@ -1,4 +1,4 @@
-import { HostSchema } from '@drover/protocol'
+import { HostSchema, RunSchema } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { journalsOf } from './drover/moments.ts'
 import { list, openSite, showHost, type Site } from './drover/site.ts'
@@ -60,7 +60,7 @@ describe.skipIf(skipOrFail())('a copied host', () => {
     expect((await showHost(site, 'one')).findings.map(({ code }) => code)).not.toContain('host.clone')
     await until(
       'the cluster',
-      async () => ((await site.must(['status', 'home'])).includes('done') ? true : null),
+      async () => ((await list(site, 'runs', RunSchema))[0]?.state === 'done' ? true : null),
       { limitMs: 200_000 },
     )
     await site.must(['delete', 'cluster', 'home', '--confirm', 'home', '--wait'], { timeoutMs: 200_000 })
