@@ -4,6 +4,7 @@ import { commit } from './commit.ts'
 import type { Context } from './context.ts'
 import { inPieces } from './in-pieces.ts'
 import { noteFreeSpace } from './note-free-space.ts'
+import { repeat } from './repeat.ts'
 import { showEtcd } from './show/etcd.ts'
 import { showSchedules } from './show/schedules.ts'
 import { findWhatComes } from './show/what-comes.ts'
@@ -61,19 +62,8 @@ export const foretell = async (context: Context, before: Ahead): Promise<Ahead> 
 
 /** Looks every five minutes; returns how to stop, which resolves when the last look is over. */
 export const keepForetelling = (context: Context): (() => Promise<void>) => {
-  let under: Promise<Ahead> = Promise.resolve(new Map())
-  const next = (): void => {
-    under = under.then(async (before) =>
-      foretell(context, before).catch((error: unknown) => {
-        context.log.error({ error }, "what is ahead of clusters can't be told; Drover tries again")
-        return before
-      }),
-    )
-  }
-  const timer = setInterval(next, EVERY)
-  timer.unref()
-  return async () => {
-    clearInterval(timer)
-    await under
-  }
+  let ahead: Ahead = new Map()
+  return repeat(context, { everyMs: EVERY, failure: "what is ahead of clusters can't be told" }, async () => {
+    ahead = await foretell(context, ahead)
+  })
 }

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { DroverError } from '@drover/protocol'
 import type { Context } from './context.ts'
 import { tooLittle } from './free-space.ts'
+import { repeat } from './repeat.ts'
 import { forgetAnswers } from './store/requests.ts'
 
 const HOUR = 3_600_000
@@ -45,10 +46,5 @@ const nameAfter = (newest: string | undefined, now: number): string => {
 }
 
 /** Backs the database up every hour; returns how to stop. */
-export const keepBackups = (context: Context, backup: Backup): (() => void) => {
-  const timer = setInterval(() => {
-    backUp(context, backup).catch((error: unknown) => context.log.error({ error }, 'hourly backup failed'))
-  }, HOUR)
-  timer.unref()
-  return () => clearInterval(timer)
-}
+export const keepBackups = (context: Context, backup: Backup): (() => Promise<void>) =>
+  repeat(context, { everyMs: HOUR, failure: 'hourly backup failed' }, () => backUp(context, backup))

@@ -1,5 +1,6 @@
 import { setTimeout as wait } from 'node:timers/promises'
 import type { Context } from './context.ts'
+import { repeat } from './repeat.ts'
 import { endOf, type Kept, RETENTION } from './store/retention.ts'
 import { transact } from './store/transact.ts'
 
@@ -40,28 +41,11 @@ export const forgetOld = async (place: Place, pace: Pace = {}): Promise<number> 
 
 /** Does so now and every hour; returns how to stop, which resolves when the last bite is over. */
 export const keepHistory = (context: Context): (() => Promise<void>) => {
-  const end = new AbortController()
-  const { signal } = end
-  const once = async (): Promise<void> => {
+  const failure = "old rows can't be removed from the database"
+  return repeat(context, { everyMs: HOUR, failure, atOnce: true }, async (signal) => {
     const count = await forgetOld(context, { signal })
     if (count === 0) return
     context.world.known.steps.clear()
     context.log.info({}, `removed ${String(count)} old rows from the database`)
-  }
-  let under = Promise.resolve()
-  const next = (): void => {
-    under = under
-      .then(once)
-      .catch((error: unknown) =>
-        context.log.error({ error }, "old rows can't be removed from the database; Drover tries again"),
-      )
-  }
-  next()
-  const timer = setInterval(next, HOUR)
-  timer.unref()
-  return () => {
-    clearInterval(timer)
-    end.abort()
-    return under
-  }
+  })
 }

@@ -1,5 +1,6 @@
 import type { Context } from './context.ts'
 import { checkNetwork } from './intake/check-network.ts'
+import { repeat } from './repeat.ts'
 import type { ClusterRow } from './store/clusters.ts'
 
 /**
@@ -25,19 +26,7 @@ const checkDue = async (context: Context, signal: AbortSignal): Promise<void> =>
 }
 
 /** Has one cluster after the other probe its paths when that is due; returns how to stop. */
-export const keepNetworkChecked = (context: Context): (() => void) => {
-  const stop = new AbortController()
-  let under: Promise<void> | null = null
-  const timer = setInterval(() => {
-    under ??= checkDue(context, stop.signal)
-      .catch((error: unknown) =>
-        context.log.error({ error }, "a network can't be checked; Drover tries again"),
-      )
-      .finally(() => (under = null))
-  }, AFTER.look)
-  timer.unref()
-  return () => {
-    clearInterval(timer)
-    stop.abort()
-  }
-}
+export const keepNetworkChecked = (context: Context): (() => Promise<void>) =>
+  repeat(context, { everyMs: AFTER.look, failure: "a network can't be checked" }, (signal) =>
+    checkDue(context, signal),
+  )

@@ -50,29 +50,16 @@ export const start = async ({
   const app = await buildApp(context, limits)
   hub.attach(app.server)
   await app.listen({ host: settings.listen.host, port: settings.listen.port })
-  const stopBackups = keepBackups(context, opened.backup)
-  const stopRenewal = keepSealsNew(context)
-  const stopHistory = keepHistory(context)
-  const stopTold = keepTold(context)
-  const stopPolicies = keepPolicies(context)
-  const stopForetelling = keepForetelling(context)
-  const stopChecks = keepNetworkChecked(context)
-  const stopHeads = keepHeadsTold(context)
-  const stopNotifying = keepNotifying(context)
+  const chores = [keepBackups(context, opened.backup), ...CHORES.map((begin) => begin(context))]
+  const [stopChecks, stopTold] = [keepNetworkChecked(context), keepTold(context)]
   loop.wake(null)
   log.info(
     { address: settings.advertise.join(' ') },
     `coordinator ${context.version} is up, epoch ${String(context.epoch)}`,
   )
   const stop = async (): Promise<void> => {
-    stopBackups()
-    stopChecks()
-    stopHeads()
-    await stopNotifying()
-    await stopRenewal()
-    await stopHistory()
-    await stopPolicies()
-    await stopForetelling()
+    void stopChecks() // a check only reads, and may wait for hosts for long
+    await Promise.all(chores.map((end) => end()))
     hub.stop()
     await loop.stop()
     await stopTold()
@@ -105,6 +92,9 @@ const keepSealsNew = (context: Context): (() => Promise<void>) => {
     return over
   }
 }
+
+/** What goes on beside the loop, and ends before it; each gives how to stop. */
+const CHORES = [keepSealsNew, keepHistory, keepPolicies, keepForetelling, keepHeadsTold, keepNotifying]
 
 const hubOf = (context: Context, policy: Partial<HubPolicy>): Hub =>
   createHub({

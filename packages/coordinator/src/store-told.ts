@@ -2,6 +2,7 @@ import { setTimeout as wait } from 'node:timers/promises'
 import type { HostId } from '@drover/protocol'
 import { commit } from './commit.ts'
 import type { Context } from './context.ts'
+import { repeat } from './repeat.ts'
 import { isDiskFault } from './store/is-disk-fault.ts'
 import type { HostRow } from './store/hosts.ts'
 import { patchWorld } from './world/patch-world.ts'
@@ -47,20 +48,12 @@ export const storeTold = async (
 
 /** Does so every few seconds; returns how to stop, which stores the rest. */
 export const keepTold = (context: Context): (() => Promise<void>) => {
-  const end = new AbortController()
-  const rest = (): Promise<unknown> => wait(PAUSE, null, { signal: end.signal }).catch(() => undefined)
-  let under = Promise.resolve()
-  const once = (): Promise<void> =>
-    (under = under
-      .then(() => storeTold(context, rest))
-      .catch((error: unknown) =>
-        context.log.error({ error }, "what hosts told can't be stored; Drover tries again"),
-      ))
-  const timer = setInterval(() => void once(), EVERY)
-  timer.unref()
-  return () => {
-    clearInterval(timer)
-    end.abort()
-    return once()
+  const failure = "what hosts told can't be stored"
+  const stop = repeat(context, { everyMs: EVERY, failure }, (signal) =>
+    storeTold(context, () => wait(PAUSE, null, { signal }).catch(() => undefined)),
+  )
+  return async () => {
+    await stop()
+    await storeTold(context).catch((error: unknown) => context.log.error({ error }, failure))
   }
 }

@@ -1,6 +1,7 @@
 import { type AuditHead, type AuditWitness, DroverError } from '@drover/protocol'
 import type { Context } from '../context.ts'
 import type { HubSession } from '../hub/index.ts'
+import { repeat } from '../repeat.ts'
 import { readAuditHead } from '../store/audit.ts'
 import type { HostRow } from '../store/hosts.ts'
 import { askHost } from './ask-host.ts'
@@ -34,12 +35,9 @@ export const createHeadTeller = (context: Context): (() => Promise<void>) => {
 }
 
 /** Tells the hosts now and then; returns how to stop. */
-export const keepHeadsTold = (context: Context): (() => void) => {
-  const tell = createHeadTeller(context)
-  const failed = (error: unknown): void =>
-    context.log.error({ error }, "the hosts can't be told the head of the audit log; Drover tries again")
-  const timer = setInterval(() => void tell().catch(failed), EVERY.look).unref()
-  return () => clearInterval(timer)
+export const keepHeadsTold = (context: Context): (() => Promise<void>) => {
+  const failure = "the hosts can't be told the head of the audit log"
+  return repeat(context, { everyMs: EVERY.look, failure }, createHeadTeller(context))
 }
 
 /** What it was told before it enrolled is of another coordinator's log. */

@@ -1,4 +1,5 @@
 import type { Context } from '../context.ts'
+import { repeat } from '../repeat.ts'
 import { catchUp } from './catch-up.ts'
 import { renewCertificates } from './renew-certificates.ts'
 import { repairClusters } from './repair.ts'
@@ -21,16 +22,5 @@ export const doByPolicy = async (context: Context): Promise<void> => {
 }
 
 /** Does so all the time; returns how to stop, which resolves when nothing is under way any more. */
-export const keepPolicies = (context: Context): (() => Promise<void>) => {
-  let under: Promise<void> | null = null
-  const timer = setInterval(() => {
-    under ??= doByPolicy(context).finally(() => {
-      under = null
-    })
-  }, EVERY)
-  timer.unref()
-  return async () => {
-    clearInterval(timer)
-    await under
-  }
-}
+export const keepPolicies = (context: Context): (() => Promise<void>) =>
+  repeat(context, { everyMs: EVERY, failure: "what is due can't be seen to" }, () => doByPolicy(context))

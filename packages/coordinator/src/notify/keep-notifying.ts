@@ -6,6 +6,7 @@ import type { Context } from '../context.ts'
 import type { Message } from '../core/notify/forms.ts'
 import { afterTry, isCause, isDue, type Notice, updateNotices } from '../core/notify/notices.ts'
 import { feedOf } from '../live/feed.ts'
+import { repeat } from '../repeat.ts'
 import { readReceivers, type ReceiverRow, updateReceiver } from '../store/receivers.ts'
 import { deliver } from './deliver.ts'
 
@@ -76,15 +77,5 @@ export const notify = async (context: Context): Promise<void> => {
 }
 
 /** Does so every few seconds; returns how to stop. */
-export const keepNotifying = (context: Context): (() => Promise<void>) => {
-  let under: Promise<void> | null = null
-  const timer = setInterval(() => {
-    under ??= notify(context)
-      .catch((error: unknown) => context.log.error({ error }, "word can't be sent; Drover tries again"))
-      .finally(() => (under = null))
-  }, EVERY_MS).unref()
-  return async () => {
-    clearInterval(timer)
-    await under
-  }
-}
+export const keepNotifying = (context: Context): (() => Promise<void>) =>
+  repeat(context, { everyMs: EVERY_MS, failure: "word can't be sent" }, () => notify(context))
