@@ -67,7 +67,7 @@ it('holds the log against what hosts recorded, as far back as it is told to', as
       /^3 .*the line 4 that node-1 recorded at 20.*--since/s,
     )
   expect(await run(chain('anna'), 'audit', 'verify', '--since', '1d')).toMatch(
-    /^0 .*No connected host has a record/,
+    /^0 .*No connected host has a record of it from that time, so a cut end wouldn't show/,
   )
 })
 

@@ -57,7 +57,9 @@ const askWitnesses = async (io: Io, from: number) => {
   )
   const agree = [...new Set(told.map(({ host }) => host))].join(', ')
   const lines = [
-    agree === '' ? 'No connected host has a record of it yet.' : `It has the lines recorded by ${agree}.`,
+    agree === ''
+      ? `No connected host has a record of it${from === 0 ? '' : ' from that time'}, so a cut end wouldn't show.`
+      : `It has the lines recorded by ${agree}.`,
     ...all.flatMap(({ host, heads }) => (heads === null ? [`${host} didn't answer.`] : [])),
   ]
   return { told, words: ` ${lines.join(' ')}` }
