@@ -57,7 +57,7 @@ export const shareLive = (store: Store, api: Api): Shared => {
   // Each tab gets its first picture itself: that is quicker than to learn whether another one reads.
   const first = api.call('live.read', {}).then(
     (picture) => !end.signal.aborted && store.get().live === null && take(store, { picture }),
-    () => false,
+    () => post('ask'),
   )
   const turns = createTurns(async (signal) => {
     await first
