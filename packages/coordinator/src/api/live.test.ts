@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http'
 import { get } from 'node:https'
 import type { AddressInfo } from 'node:net'
-import { type Live, SHAPES } from '@drover/protocol'
+import { type Live, say, SHAPES } from '@drover/protocol'
 import { applyChange, changesIn } from '@drover/protocol/say'
 import { call } from '@drover/test/kit/coordinator/call.ts'
 import { enrolLarge, LARGE, step } from '@drover/test/kit/coordinator/drive.ts'
@@ -88,4 +88,17 @@ it("refuses to go on from a picture that it doesn't know", async () => {
   expect(
     (await call(world.coordinator, 'GET /api/v1/live/changes?after=7', { token: world.admin })).json['code'],
   ).toBe('live.gone')
+})
+
+it("doesn't say that a cluster matches its spec while it has no plan, or one that a finding stops", async () => {
+  await bringUp()
+  await step(world.coordinator, world.site)
+  const differs = async (): Promise<unknown> => (await read()).clusters[0]?.differs
+  expect(await differs()).toEqual([])
+  const { plans } = world.coordinator.context.world
+  plans.delete('home')
+  expect(await differs()).toBeNull()
+  const said = say('finding.no-plan', { cluster: 'home', message: 'a bug' })
+  plans.set('home', { actions: [], waits: [], findings: [{ level: 'fatal', said, on: [] }] })
+  expect(await differs()).toBeNull()
 })

@@ -1,8 +1,9 @@
-import type { Live, LiveChange } from '@drover/protocol'
+import type { HostId, Live, LiveChange } from '@drover/protocol'
 import type { Context } from '../context.ts'
 import { onceFor } from '../once-for.ts'
 import { createTurn } from '../turn.ts'
 import { differ, leftIn } from './differ.ts'
+import { keepLooking } from './keep-looking.ts'
 import { createLook, type Looked } from './look.ts'
 
 /** Gets each change, with the picture that it leads to. */
@@ -21,10 +22,8 @@ export type Feed = {
   readonly follow: (follower: Follower) => () => void
 }
 
-/** In ms: between two looks whether the world has changed, between two changes, between two whole looks. */
-const EVERY = { tick: 25, change: 250, whole: 1_000 } as const
-/** Whole looks that no event asks for take this share of the time at most, but come after so many ms. */
-const WHOLE = { share: 0.015, latest: 5_000 } as const
+/** For so many ms a picture in which nothing changes keeps its time. */
+const SAME_MS = 1_000
 /** So many changes are kept for readers whose connection was cut. */
 const KEPT = 64
 /** Each start of the coordinator has numbers of its own. */
@@ -37,13 +36,13 @@ const createPicture = (
   const [look, turn, { version, startedAt }] = [createLook(context), createTurn(), context]
   let last: Looked = { clusters: [], hosts: [] }
   let live: Live = { seq: context.epoch * OF_AN_EPOCH, at: 0, startedAt, version, clusters: [], hosts: [] }
-  const renew = (isWhole: boolean): Promise<Live> =>
+  const renew = (only?: ReadonlySet<HostId>): Promise<Live> =>
     turn(async () => {
-      const looked = await look(isWhole)
+      const looked = await look(only)
       const [found, at, after] = [differ(last, looked), context.now(), live.seq]
       const left = found === null ? new Set<string>() : leftIn(last, found)
       last = looked
-      if (found === null && at - live.at < EVERY.whole) return live
+      if (found === null && at - live.at < SAME_MS) return live
       live = {
         ...live,
         seq: after + (found === null ? 0 : 1),
@@ -57,30 +56,6 @@ const createPicture = (
   return { renew, seq: () => live.seq }
 }
 
-const pauseAfter = (tookMs: number): number =>
-  Math.min(WHOLE.latest, Math.max(EVERY.whole, tookMs / WHOLE.share))
-
-/** Looks whenever the world has changed, and at everything after an event or a pause; returns how to stop. */
-const keepLooking = (context: Context, renew: (isWhole: boolean) => Promise<Live>): (() => void) => {
-  const seen = { patches: -1, wholeAt: -Infinity, pause: 0, seq: 0, restUntil: 0 }
-  const stopListening = context.listen(() => (seen.wholeAt = -Infinity))
-  const tick = async (): Promise<void> => {
-    const [now, { patches }] = [performance.now(), context.world.known]
-    const isWhole = now - seen.wholeAt >= seen.pause
-    if (now < seen.restUntil || (!isWhole && patches === seen.patches)) return
-    Object.assign(seen, { patches, restUntil: Infinity }, isWhole ? { wholeAt: now } : {})
-    const { seq } = await renew(isWhole).finally(() => (seen.restUntil = 0))
-    if (isWhole) seen.pause = pauseAfter(performance.now() - now)
-    Object.assign(seen, { seq, restUntil: seq === seen.seq ? 0 : now + EVERY.change })
-  }
-  const failed = (error: unknown): void => context.log.error({ error }, "the live picture can't be made")
-  const timer = setInterval(() => void tick().catch(failed), EVERY.tick).unref()
-  return () => {
-    clearInterval(timer)
-    stopListening()
-  }
-}
-
 /** The feed of a coordinator. */
 export const feedOf = onceFor((context: Context): Feed => {
   const followers = new Set<Follower>()
@@ -91,7 +66,7 @@ export const feedOf = onceFor((context: Context): Feed => {
   })
   let stop = (): void => undefined
   return {
-    picture: () => renew(true),
+    picture: () => renew(),
     since: (after, within) => {
       const from = changes.findIndex(({ change }) => change.after === after)
       if (from === -1) return after === seq() ? [] : null

@@ -30,9 +30,11 @@ const liveRun = (run: RunRow | undefined): LiveCluster['run'] => {
   }
 }
 
-/** A step for a request, such as a snapshot, is no difference. */
-const differing = ({ plans, hosts }: World, cluster: string): string[] => {
-  const steps = (plans.get(cluster)?.actions ?? []).filter(({ params }) => !('request' in params))
+/** A step for a request, such as a snapshot, is no difference. A plan that a finding stops tells nothing. */
+const differing = ({ plans, hosts }: World, cluster: string): LiveCluster['differs'] => {
+  const plan = plans.get(cluster)
+  if (plan === undefined || plan.findings.some(({ level }) => level === 'fatal')) return null
+  const steps = plan.actions.filter(({ params }) => !('request' in params))
   return [...new Set(steps.flatMap(({ host }) => hosts.get(host)?.name ?? []))]
 }
 

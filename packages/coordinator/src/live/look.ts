@@ -44,36 +44,21 @@ const lookAtClusters = async (
   )
 }
 
-/** A part that says the same as before stays the same object, so that its host's entry does too. */
-const partsIn = (
-  clusters: ReadonlyMap<string, OfCluster>,
-  before: ReadonlyMap<HostId, Part>,
-): ReadonlyMap<HostId, Part> =>
-  new Map(
-    [...clusters.values()]
-      .flatMap(({ parts }) => [...parts])
-      .map(([id, part]) => {
-        const known = before.get(id)
-        const isSame = known === part || JSON.stringify(known) === JSON.stringify(part)
-        return [id, known !== undefined && isSame ? known : part]
-      }),
-  )
-
 /**
- * Gives a way to look again and again. A look that isn't whole takes the clusters as they were, and costs
+ * Gives a way to look again and again. A look `only` at some hosts takes the clusters as they were, and costs
  * little.
  */
-export const createLook = (context: Context): ((isWhole: boolean) => Promise<Looked>) => {
+export const createLook = (context: Context): ((only?: ReadonlySet<HostId>) => Promise<Looked>) => {
   const hostsWith = createHostEntries(context.world)
   let clusters: ReadonlyMap<string, OfCluster> = new Map()
   let parts: ReadonlyMap<HostId, Part> = new Map()
   let entries: readonly LiveCluster[] = []
-  return async (isWhole) => {
-    if (isWhole) {
+  return async (only) => {
+    if (only === undefined) {
       clusters = await lookAtClusters(context, clusters)
-      parts = partsIn(clusters, parts)
+      parts = new Map([...clusters.values()].flatMap((one) => [...one.parts]))
       entries = [...clusters.values()].map(({ entry }) => entry)
     }
-    return { clusters: entries, hosts: hostsWith(parts) }
+    return { clusters: entries, hosts: hostsWith(parts, only) }
   }
 }

@@ -72,7 +72,7 @@ const opened = (world: World): OpenWorld => world as OpenWorld
  */
 export const patchWorld = (world: World, changes: Changes): void => {
   for (const noun of NOUNS) patch(opened(world), noun, changes[noun] ?? [])
-  world.known.patches += 1
+  for (const { id } of changes.hosts ?? []) for (const watcher of world.hostWatchers) watcher(id)
 }
 
 /** Lets go of orders that nothing asks for any more; they stay stored. */

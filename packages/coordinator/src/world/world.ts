@@ -96,14 +96,14 @@ export type World = {
   readonly disk: { isFull: boolean }
   /** The last plan of each cluster, for status. */
   readonly plans: Map<string, Plan>
+  /** Each is told of every host whose record is patched. */
+  readonly hostWatchers: Set<(id: HostId) => void>
   /** What was worked out before, and is held against its source each time. */
   readonly known: Known
 }
 
 /** Answers to what is asked again and again; each is good for as long as what it was made of. */
 export type Known = {
-  /** How often the world has been patched: who shows it all the time looks again when this has changed. */
-  patches: number
   /** What plans change, by their id. */
   readonly changes: Map<string, PlanChange>
   /** The cluster that a host was found in last. */
@@ -156,8 +156,8 @@ export const emptyWorld = (): OpenWorld => ({
   unstored: new Set(),
   disk: { isFull: false },
   plans: new Map(),
+  hostWatchers: new Set(),
   known: {
-    patches: 0,
     changes: new Map(),
     clusterOf: new Map(),
     members: new WeakMap(),

@@ -50,6 +50,8 @@ const Upkeep = ({ cluster: { name } }: Props) => {
 
 const sentenceOf = ({ name, run, differs, waits }: LiveCluster) => {
   if (run !== null) return { mark: 'work', sentence: `A run on ${name} isn't finished.` } as const
+  if (differs === null)
+    return { mark: 'wait', sentence: `Drover can't tell now whether ${name} matches its spec.` } as const
   if (differs.length > 0)
     return {
       mark: 'ask',

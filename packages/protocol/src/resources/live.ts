@@ -34,7 +34,10 @@ const LiveClusterSchema = z
       .strictObject({ forecast: z.string(), does: z.array(SaidSchema), since: TimeSchema })
       .nullable()
       .describe('a plan that is waiting for approval'),
-    differs: z.array(z.string()).describe('hosts on which its approved spec asks for a step'),
+    differs: z
+      .array(z.string())
+      .nullable()
+      .describe("hosts on which its approved spec asks for a step; null: Drover can't tell"),
     waits: z.array(WaitSchema),
     findings: z.array(FindingSchema),
   })

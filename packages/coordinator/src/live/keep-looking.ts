@@ -1,0 +1,66 @@
+import { setTimeout as wait } from 'node:timers/promises'
+import type { HostId } from '@drover/protocol'
+import type { Context } from '../context.ts'
+
+/** Looks at everything, or `only` at some hosts; gives the number of the picture. */
+type Look = (only?: ReadonlySet<HostId>) => Promise<{ readonly seq: number }>
+
+/** In ms: no look for so long after a whole one, and after one that found a change. */
+const REST = { whole: 25, change: 250 } as const
+/** Whole looks that no event asks for take this share of the time, but are so many ms apart. */
+const WHOLE = { share: 0.01, least: 1_000, most: 5_000 } as const
+
+const pauseAfter = (tookMs: number): number =>
+  Math.min(WHOLE.most, Math.max(WHOLE.least, tookMs / WHOLE.share))
+
+/** Looks at a host when its record changes, and at everything after an event or a pause; returns how to stop. */
+export const keepLooking = (
+  { world, listen, log }: Pick<Context, 'world' | 'listen' | 'log'>,
+  look: Look,
+): (() => void) => {
+  const due = { isWhole: true, hosts: new Set<HostId>() }
+  const state = { isOn: true, isBusy: false, seq: 0, timer: undefined as NodeJS.Timeout | undefined }
+  const lookOnce = async (): Promise<number> => {
+    const [{ isWhole, hosts }, began, before] = [due, performance.now(), state.seq]
+    Object.assign(due, { isWhole: false, hosts: new Set() })
+    try {
+      state.seq = (await look(isWhole ? undefined : hosts)).seq
+    } catch (error) {
+      log.error({ error }, "the live picture can't be made")
+    }
+    if (isWhole) {
+      clearTimeout(state.timer)
+      state.timer = setTimeout(askWhole, pauseAfter(performance.now() - began)).unref()
+    }
+    if (state.seq !== before) return REST.change
+    return isWhole ? REST.whole : 0
+  }
+  const work = async (): Promise<void> => {
+    if (state.isBusy) return
+    state.isBusy = true
+    while (state.isOn && (due.isWhole || due.hosts.size > 0)) {
+      const rest = await lookOnce()
+      if (rest > 0) await wait(rest, null, { ref: false })
+    }
+    state.isBusy = false
+  }
+  // Not within the commit that asks: its events, and who waits for it, come first.
+  const wake = (): void => void setImmediate(() => void work())
+  const askWhole = (): void => {
+    due.isWhole = true
+    wake()
+  }
+  const onHost = (id: HostId): void => {
+    if (due.hosts.size === 0) wake()
+    due.hosts.add(id)
+  }
+  const stopListening = listen(askWhole)
+  world.hostWatchers.add(onHost)
+  wake()
+  return () => {
+    state.isOn = false
+    clearTimeout(state.timer)
+    stopListening()
+    world.hostWatchers.delete(onHost)
+  }
+}
