@@ -1,0 +1,292 @@
+import { type HostView, type PlanInput, render } from '@drover/protocol'
+import { freeze } from '@drover/test/kit/builders/freeze.ts'
+import { buildHost } from '@drover/test/kit/builders/host.ts'
+import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
+import { settledInput, withFacts } from '@drover/test/kit/builders/member.ts'
+import { buildInput } from '@drover/test/kit/builders/plan-input.ts'
+import { buildSpec } from '@drover/test/kit/builders/spec.ts'
+import { describe, expect, it } from 'vitest'
+import { settle, type SettleResult } from '../settle.ts'
+
+const worker = { role: 'worker' }
+const one = buildHost({ name: 'one' })
+const two = buildHost({ name: 'two', ip: '10.0.0.12', labels: worker })
+
+const said = ({ findings }: SettleResult): readonly string[] =>
+  findings.map(({ level, said: text }) => `${level} ${render(text)}`)
+const rolesOf = ({ settled }: SettleResult, names: readonly string[]): readonly (string | undefined)[] =>
+  names.map((name) => settled.roles[hostIdOf(name)])
+
+describe('roles', () => {
+  it('from names and labels, frozen input and all', () => {
+    const result = buildInput({ hosts: freeze([one, two]), spec: freeze(buildSpec()) })
+    expect(result.findings).toEqual([])
+    expect(rolesOf(result, ['one', 'two'])).toEqual(['server', 'agent'])
+    expect(result.settled.seed).toBe(hostIdOf('one'))
+  })
+
+  it('a host that is not there is said', () => {
+    const result = buildInput({ hosts: [one], spec: buildSpec({ servers: { names: ['nobody'] } }) })
+    expect(said(result)).toEqual(['fatal there is no host called nobody'])
+  })
+
+  const ungraded = buildSpec({ servers: { count: 1 } })
+  const agentOnly = buildHost({
+    name: 'big',
+    labels: worker,
+    mayBe: 'agent',
+    measured: { memoryMb: 999_999 },
+  })
+  const serverOnly = buildHost({ name: 'two', ip: '10.0.0.12', labels: worker, mayBe: 'server' })
+
+  it('a host is taken only for what its join token lets it be', () => {
+    const result = buildInput({ hosts: [agentOnly, serverOnly], spec: ungraded })
+    expect(rolesOf(result, ['big', 'two'])).toEqual(['agent', 'server'])
+    expect([said(result), result.runnersUp]).toEqual([[], []])
+  })
+
+  it('that a selector means a host for what it may not be is said', () => {
+    const result = buildInput({ hosts: [one, agentOnly, serverOnly], spec: buildSpec() })
+    expect(rolesOf(result, ['one', 'big', 'two'])).toEqual(['server', 'agent', undefined])
+    expect(said(result)).toEqual(['note the install line of two only allows the role server, not agent'])
+    const none = buildInput({
+      hosts: [agentOnly],
+      spec: buildSpec({ servers: { count: 1, select: worker }, agents: undefined }),
+    })
+    expect(said(none)).toEqual([
+      'note the install line of big only allows the role agent, not server',
+      expect.stringMatching(/^fatal not enough hosts can become servers/),
+    ])
+  })
+
+  it('a host that is named for what it may not be is fatal, unless it already is that', () => {
+    const spec = buildSpec({ servers: { names: ['big'] }, agents: { names: ['two'] } })
+    const result = buildInput({ hosts: [agentOnly, serverOnly], spec })
+    expect(result.settled.roles).toEqual({})
+    expect(said(result)).toEqual([
+      'fatal the install line of big only allows the role agent, not server',
+      'fatal the install line of two only allows the role server, not agent',
+    ])
+    const previous = buildInput({
+      hosts: [buildHost({ name: 'big' })],
+      spec: buildSpec({ servers: { names: ['big'] } }),
+    }).settled
+    const claim = { cluster: 'home', incarnation: 1, seed: previous.seed } as never
+    const kept = buildInput({
+      hosts: [{ ...agentOnly, own: buildHost({ name: 'big', facts: { claim } }).own }],
+      spec: buildSpec({ servers: { names: ['big'] } }),
+      previous,
+    })
+    expect([rolesOf(kept, ['big']), said(kept)]).toEqual([['server'], []])
+  })
+
+  it.each<[string, Partial<Parameters<typeof buildHost>[0]>]>([
+    ['more memory', { measured: { memoryMb: 32_768 } }],
+    ['more CPUs', { measured: { cpus: 16 } }],
+    ['a quicker disk than one that is slow', {}],
+  ])('by hardware: %s', (what, better) => {
+    const rest = what.startsWith('a quicker') ? { measured: { fsyncP99Us: 90_000, memoryMb: 64_000 } } : {}
+    const result = buildInput({
+      hosts: [buildHost({ name: 'aaa', ...rest }), buildHost({ name: 'bbb', ip: '10.0.0.12', ...better })],
+      spec: ungraded,
+    })
+    expect(rolesOf(result, ['aaa', 'bbb'])).toEqual([undefined, 'server'])
+    expect(result.runnersUp.map(render)).toEqual([expect.stringMatching(/^aaa wasn't chosen as a server: /)])
+  })
+
+  it('a disk that was not measured comes after a quick one and before a slow one', () => {
+    const unmeasured = buildHost({ name: 'bbb', ip: '10.0.0.12', measured: { fsyncP99Us: null } })
+    const slow = buildHost({ name: 'aaa', measured: { fsyncP99Us: 50_000 } })
+    expect(rolesOf(buildInput({ hosts: [slow, unmeasured], spec: ungraded }), ['bbb'])).toEqual(['server'])
+    expect(
+      rolesOf(
+        buildInput({ hosts: [unmeasured, buildHost({ name: 'ccc', ip: '10.0.0.13' })], spec: ungraded }),
+        ['ccc'],
+      ),
+    ).toEqual(['server'])
+  })
+
+  it('a host that is meant as an agent, or that could not be started, is chosen last', () => {
+    const big = buildHost({ name: 'big', labels: worker, measured: { memoryMb: 999_999 } })
+    const taken = buildHost({
+      name: 'taken',
+      ip: '10.0.0.12',
+      measured: { memoryMb: 99_999, usedPorts: ['tcp/6443 (nginx)'] },
+    })
+    const small = buildHost({ name: 'small', ip: '10.0.0.13', measured: { memoryMb: 1_000, cpus: 1 } })
+    expect(
+      rolesOf(buildInput({ hosts: [big, taken, small], spec: ungraded }), ['big', 'taken', 'small']),
+    ).toEqual(['agent', undefined, 'server'])
+  })
+
+  it('equal machines: the first by name, whatever order they came in', () => {
+    const pair = [buildHost({ name: 'bbb', ip: '10.0.0.12' }), buildHost({ name: 'aaa' })]
+    expect(rolesOf(buildInput({ hosts: pair, spec: ungraded }), ['aaa'])).toEqual(['server'])
+  })
+
+  it('servers are spread over failure domains', () => {
+    const at = (name: string, site: string, index: number): HostView =>
+      buildHost({ name, ip: `10.0.0.${index}`, labels: { site } })
+    const hosts = [
+      at('a1', 'a', 11),
+      at('a2', 'a', 12),
+      at('a3', 'a', 13),
+      at('b1', 'b', 14),
+      at('c1', 'c', 15),
+    ]
+    const result = buildInput({
+      hosts,
+      spec: buildSpec({ servers: { count: 3, spread: 'site' }, apiEndpoint: 'k3s.example.org' }),
+    })
+    expect(rolesOf(result, ['a1', 'a2', 'a3', 'b1', 'c1'])).toEqual([
+      'server',
+      undefined,
+      undefined,
+      'server',
+      'server',
+    ])
+    expect(said(result)).toEqual([])
+  })
+
+  it('a second server without an apiEndpoint is noted once: kubeconfigs name the first one alone', () => {
+    const spec = buildSpec({ servers: { names: ['one', 'two', 'three'] } })
+    const hosts = ['one', 'two', 'three'].map((name, index) =>
+      buildHost({ name, ip: `10.0.0.${String(11 + index)}` }),
+    )
+    const noted =
+      "note kubeconfigs point only to one (10.0.0.11): while it's down they don't work, even if the cluster does"
+    const result = buildInput({ hosts, spec })
+    expect(said(result)).toContain(noted)
+    expect(said(buildInput({ hosts, spec, previous: result.input.settled }))).not.toContain(noted)
+    expect(
+      said(buildInput({ hosts: hosts.slice(0, 1), spec: buildSpec({ servers: { names: ['one'] } }) })),
+    ).not.toContain(noted)
+  })
+
+  describe('the first server', () => {
+    const names = ['one', 'two', 'three']
+    const hosts = names.map((name, index) => buildHost({ name, ip: `10.0.0.${String(11 + index)}` }))
+    const without = buildSpec({ servers: { names: ['three', 'two'] } })
+    const { input } = buildInput({ hosts, spec: buildSpec({ servers: { names } }) })
+    const seedOf = (view: PlanInput['view']): readonly unknown[] => {
+      const { settled } = settle({
+        ...input,
+        view,
+        spec: without,
+        artifacts: {},
+        incarnation: 1,
+        previous: input.settled,
+      })
+      return [view.hosts[settled.seed]?.name, settled.incarnation, settled.apiEndpoint]
+    }
+
+    it('leaves its place to the next one that votes, and the API endpoint with it', () => {
+      const running = settledInput(input)
+      expect(seedOf(running.view)).toEqual(['three', 1, '10.0.0.13'])
+      expect(seedOf(withFacts(running, { [hostIdOf('three')]: { etcd: 'unhealthy' } }).view)).toEqual([
+        'two',
+        1,
+        '10.0.0.12',
+      ])
+    })
+
+    it('stays where nobody votes who could take its place', () => {
+      const silent = withFacts(settledInput(input), {
+        [hostIdOf('three')]: { etcd: 'unhealthy' },
+        [hostIdOf('two')]: { etcd: 'none' },
+      })
+      expect(seedOf(silent.view)[0]).toBe('one')
+    })
+
+    it('is never one that is no member any more', () => {
+      const view = {
+        ...input.view,
+        hosts: {
+          [hostIdOf('one')]: buildHost({ name: 'one' }),
+          [hostIdOf('four')]: buildHost({ name: 'four', ip: '10.0.0.14' }),
+        },
+      }
+      const { settled } = settle({
+        ...input,
+        view,
+        spec: buildSpec({ servers: { names: ['four'] } }),
+        artifacts: {},
+        incarnation: 1,
+        previous: input.settled,
+      })
+      expect([settled.seed, settled.incarnation]).toEqual([hostIdOf('four'), 2])
+    })
+
+    it('is another one in the next incarnation where nothing was started', () => {
+      const claim = { cluster: input.spec.cluster, incarnation: 1, seed: hostIdOf('one') }
+      expect(
+        seedOf(withFacts(input, { [hostIdOf('one')]: { claim }, [hostIdOf('two')]: { claim } }).view).slice(
+          0,
+          2,
+        ),
+      ).toEqual(['two', 2])
+    })
+  })
+
+  it('an even number of servers is refused, unless the spec says why', () => {
+    const names = ['one', 'two']
+    const refusal =
+      'with 2 servers the cluster can lose 0, no more than with 1, and 2 must agree on every write'
+    expect(said(buildInput({ hosts: [one, two], spec: buildSpec({ servers: { names } }) }))).toContain(
+      `fatal ${refusal}`,
+    )
+    expect(
+      said(
+        buildInput({
+          hosts: [one, two],
+          spec: buildSpec({ servers: { names, accept: { even: 'a third one comes' } } }),
+        }),
+      ),
+    ).toContain(`note ${refusal}; the reason in the spec: a third one comes`)
+  })
+
+  it('a selector of servers', () => {
+    const spec = buildSpec({ servers: { select: { role: 'server' } } })
+    const result = buildInput({
+      hosts: [one, buildHost({ name: 'three', ip: '10.0.0.13', labels: { role: 'server' } })],
+      spec,
+    })
+    expect(rolesOf(result, ['one', 'three'])).toEqual([undefined, 'server'])
+    expect(result.settled.why.map(render)).toContain(
+      'three has the role server, chosen by selector: role=server',
+    )
+    expect(said(buildInput({ hosts: [one], spec }))).toEqual([
+      'fatal not enough hosts can become servers: 0 of 1 found (selector: role=server); nearest: one (without the label role=server)',
+    ])
+    expect(said(buildInput({ hosts: [], spec: ungraded }))).toEqual([
+      'fatal not enough hosts can become servers: 0 of 1 found (selector: any host), and there are no other hosts',
+    ])
+  })
+
+  it('an empty selector means any host', () => {
+    const result = buildInput({
+      hosts: [one, buildHost({ name: 'x', ip: '10.0.0.12' })],
+      spec: buildSpec({ agents: { select: {} } }),
+    })
+    expect(rolesOf(result, ['x'])).toEqual(['agent'])
+    expect(result.settled.why.map(render)).toContain('x has the role agent, chosen by selector: any host')
+  })
+
+  it.each<[string, HostView, string]>([
+    [
+      "another cluster's",
+      buildHost({ name: 'two', labels: worker, cluster: 'shop' }),
+      'note two belongs to cluster shop',
+    ],
+    ['not let in yet', buildHost({ name: 'two', labels: worker, state: 'pending' }), 'note two is pending'],
+    [
+      'of old inventory',
+      { ...two, measured: { ...two.measured, seenAt: -900_001 } as never },
+      "note two hasn't sent a recent inventory, so it isn't in this plan",
+    ],
+  ])('a selector passes by a host that is %s', (_what, host, finding) => {
+    const result = buildInput({ hosts: [one, host] })
+    expect(rolesOf(result, ['two'])).toEqual([undefined])
+    expect(said(result)).toEqual([finding])
+  })
+})

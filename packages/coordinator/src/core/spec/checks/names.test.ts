@@ -1,0 +1,33 @@
+import { faultsOf, replaced, withLine } from '@drover/test/kit/builders/spec-faults.ts'
+import { describe, expect, it } from 'vitest'
+
+describe('names', () => {
+  it.each(['..', '-x', 'ünï', 'x'.repeat(300), 'local', 'Prod'])('the cluster is not called %s', (name) => {
+    expect(faultsOf(replaced('prod', `"${name}"`))[0]).toMatch(/^1:1 cluster: /)
+  })
+
+  it.each([
+    ['localhost', 'means a different machine on every machine'],
+    ['127.0.0.1', "can't be reached from other machines"],
+    ['169.254.169.254', "can't be reached from other machines"],
+    ['0.0.0.0', "can't be reached from other machines"],
+    ['"::1"', 'must be a hostname or an address, without scheme and port'],
+    ['"fe80::1"', "can't be reached from other machines"],
+    ['10.0.0.11:6443', 'must not have a port: the API is always on 6443'],
+    ['10.0.0.300', "isn't an address"],
+    ['a..b', 'must be a hostname or an address'],
+    ['"https://10.0.0.11"', 'must be a hostname or an address, without scheme and port'],
+    ['"user@10.0.0.11"', 'must be a hostname or an address, without scheme and port'],
+    ['"file:/etc/passwd"', 'must be a hostname or an address, without scheme and port'],
+  ])('the API endpoint is not %s', (endpoint, reason) => {
+    expect(faultsOf(replaced('apiEndpoint: 10.0.0.11', `apiEndpoint: ${endpoint}`))).toEqual([
+      `7:1 apiEndpoint: ${reason}`,
+    ])
+  })
+
+  it('a name of the certificate is checked too', () => {
+    expect(faultsOf(withLine('tlsSans: [ok.example.org, localhost]'))).toEqual([
+      '9:27 tlsSans.1: means a different machine on every machine',
+    ])
+  })
+})
