@@ -17,45 +17,52 @@ const CHANGES = 8_640
 
 const ms = (all: readonly number[]): string => `${median(all).toFixed(0)} ms`
 
-/** Notes the first frame with a sentence; at a time stamp, Chromium tells what it has spent so far. */
-const WATCH = `new MutationObserver((_, self) => {
-  if (!document.querySelector('h1')) return
+/** Notes the first frame with each of these; at a time stamp, Chromium tells what it has spent so far. */
+const WATCH = `for (const what of ['h1', 'table']) new MutationObserver((_, self) => {
+  if (!document.querySelector(what)) return
   self.disconnect()
-  requestAnimationFrame(() => { window.firstAt = performance.now(); console.timeStamp('sentence') })
+  requestAnimationFrame(() => { window[what + 'At'] = performance.now(); console.timeStamp(what) })
 }).observe(document, { subtree: true, childList: true, characterData: true })`
 
-const loads = async (
-  page: Page,
-  url: string,
-): Promise<{ readonly first: number[]; readonly script: number[] }> => {
-  const [first, script] = [[] as number[], [] as number[]]
-  for (let time = 0; time < TIMES; time += 1) {
-    await page.goto('about:blank')
-    await wait(500) // the browser's own start of a process isn't the page's
-    const spent = new Promise<number>((end) =>
-      page.once('metrics', ({ metrics }) => end(metrics.ScriptDuration ?? 0)),
-    )
-    await page.goto(url)
-    script.push((await spent) * 1000)
-    first.push(
-      await inPage<number>(page, "firstAt - performance.getEntriesByType('navigation')[0].responseEnd"),
-    )
-  }
-  return { first, script }
+/** In ms: from the document until the first frame with an element, and the script in that time. */
+type Until = { readonly took: number; readonly script: number }
+type Load = { readonly sentence: Until; readonly tables: Until }
+
+const load = async (page: Page, url: string): Promise<Load> => {
+  await page.goto('about:blank')
+  await wait(500) // the browser's own start of a process isn't the page's
+  const spent = new Map<string, number>()
+  const both = new Promise((end) =>
+    page.on('metrics', ({ title, metrics }) => {
+      if (spent.set(title, (metrics.ScriptDuration ?? 0) * 1000).size === 2) end(page.off('metrics'))
+    }),
+  )
+  await page.goto(url)
+  await both
+  const until = async (what: string): Promise<Until> => ({
+    took: await inPage<number>(page, `${what}At - performance.getEntriesByType('navigation')[0].responseEnd`),
+    script: spent.get(what) ?? NaN,
+  })
+  return { sentence: await until('h1'), tables: await until('table') }
+}
+
+/** Gives the words for the medians of a figure. */
+const loads = async (page: Page, url: string): Promise<(figure: keyof Until) => string> => {
+  const all: Load[] = []
+  while (all.length < TIMES) all.push(await load(page, url))
+  return (figure) =>
+    `${ms(all.map(({ sentence }) => sentence[figure]))} (with the tables ${ms(all.map(({ tables }) => tables[figure]))})`
 }
 
 const firstSentence = async (page: Page, site: PageSite, of: string): Promise<readonly Row[]> => {
-  const { first } = await loads(page, site.url)
+  const plain = await loads(page, site.url)
   await page.emulateCPUThrottling(4)
   const slowed = await loads(page, site.url)
   await page.emulateCPUThrottling(null)
   return [
-    {
-      name: `page: first sentence after the document, ${of}`,
-      value: `${ms(first)}; slowed 4 x, ${ms(slowed.first)}`,
-      limit: '<= 300 ms',
-    },
-    { name: `page: script until then, slowed 4 x, ${of}`, value: ms(slowed.script), limit: '<= 100 ms' },
+    { name: `page: first sentence after the document, ${of}`, value: plain('took'), limit: '<= 300 ms' },
+    { name: `page: the same, slowed 4 x, ${of}`, value: slowed('took'), limit: '<= 1 s' },
+    { name: `page: script until then, slowed 4 x, ${of}`, value: slowed('script'), limit: '<= 100 ms' },
   ]
 }
 

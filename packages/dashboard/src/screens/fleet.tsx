@@ -1,4 +1,4 @@
-import { useMemo, useState } from 'preact/hooks'
+import { useEffect, useMemo, useState } from 'preact/hooks'
 import type { LiveCluster, LiveHost } from '@drover/protocol'
 import { type Answer as Told, byName, canLose, count, heardOf, isSilent, spareOf } from '@drover/protocol/say'
 import { differences } from '../differences.ts'
@@ -115,26 +115,17 @@ const FirstSteps = () => (
   </Part>
 )
 
-/** Do I have to do anything, and where. */
-export const Fleet = () => {
-  const page = usePage()
-  const [{ clusters, hosts }, told, mayAdd] = [page.live, useGoingOn(), useRight('operate')]
+const Below = ({ told }: { readonly told: readonly Told[] }) => {
+  const {
+    live: { clusters, hosts },
+    session,
+    now,
+  } = usePage()
   const own =
-    useAnswer(
-      'finding.list',
-      page.session.cluster === null ? { query: {} } : null,
-      Math.floor(page.now / 3_600_000),
-    ).value ?? []
-  const [path, text] = hosts.length === 0 ? ['/add', 'Add hosts'] : ['/new', 'Describe a cluster']
+    useAnswer('finding.list', session.cluster === null ? { query: {} } : null, Math.floor(now / 3_600_000))
+      .value ?? []
   return (
     <>
-      <GoingOn all={told}>
-        {clusters.length === 0 && mayAdd && (
-          <a class="button first" href={path}>
-            {text}
-          </a>
-        )}
-      </GoingOn>
       {own.length > 0 && (
         <Part title="Coordinator">
           <Findings findings={own} />
@@ -146,6 +137,28 @@ export const Fleet = () => {
       ) : (
         <Part title="Hosts">{hosts.length > MOST.hosts ? <Differences /> : <HostTable hosts={hosts} />}</Part>
       )}
+    </>
+  )
+}
+
+let wasShown = false
+
+/** Do I have to do anything, and where. The first time the sentence doesn't wait for the tables below it. */
+export const Fleet = () => {
+  const [{ clusters, hosts }, told, mayAdd] = [usePage().live, useGoingOn(), useRight('operate')]
+  const [isWhole, setWhole] = useState(wasShown)
+  useEffect(() => setWhole((wasShown = true)), [])
+  const [path, text] = hosts.length === 0 ? ['/add', 'Add hosts'] : ['/new', 'Describe a cluster']
+  return (
+    <>
+      <GoingOn all={told}>
+        {clusters.length === 0 && mayAdd && (
+          <a class="button first" href={path}>
+            {text}
+          </a>
+        )}
+      </GoingOn>
+      {isWhole && <Below told={told} />}
     </>
   )
 }
