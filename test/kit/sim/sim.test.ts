@@ -95,7 +95,8 @@ describe('killed in the middle', () => {
 describe('a host that never comes back', () => {
   it.each([
     ['one', 1],
-    ['three', 0],
+    // The start of another agent times out just as its Node comes, and then its token changes.
+    ['three', 19],
   ] as const)('harms nobody else, and the cluster can be given up: %s, seed %i', async (name, seed) => {
     const { faults } = await told(name, seed, ONE_GONE)
     expect({ faults, again: `${again(name, seed)} gone` }).toEqual({

@@ -60,3 +60,23 @@ it('agents that take over changed settings restart after the server that has the
   expect(starts(withFacts(changed, { ...agents, ...written }))).toEqual(['one', 'w1', 'w2'])
   expect(starts(withFacts(changed, agents))).toEqual(['w1', 'w2'])
 })
+
+it('an agent that is down with older settings is started while another host is stuck, but after its servers', () => {
+  const outdated = (name: string, more: object = {}): Record<string, Partial<HostFacts>> => {
+    const { k3s } = whole.view.hosts[hostIdOf(name)]?.own ?? {}
+    return k3s ? { [hostIdOf(name)]: { k3s: { ...k3s, current: false, ...more } } } : {}
+  }
+  const host = hostIdOf('w1')
+  const stuck: PlanInput = {
+    ...whole,
+    open: [{ key: `k3s.start@${host}#{}`, host, class: 'disrupt', change: host, endedAt: null }],
+  }
+  const doesWith = (facts: Record<string, Partial<HostFacts>>): readonly string[] =>
+    does(withFacts(stuck, facts))
+  expect(doesWith(outdated('w2', { state: 'stopped' }))).toContain('k3s.start w2')
+  expect(doesWith(outdated('w2'))).not.toContain('k3s.start w2')
+  expect(doesWith(outdated('w2', { state: 'stopped', runs: 'v1.35.1+k3s1' }))).not.toContain('k3s.start w2')
+  expect(doesWith({ ...outdated('w2', { state: 'stopped' }), ...outdated('one') })).not.toContain(
+    'k3s.start w2',
+  )
+})

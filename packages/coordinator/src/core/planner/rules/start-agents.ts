@@ -3,11 +3,12 @@ import { isApiUp, speakerOf } from '../servers/api-up.ts'
 import { isAway } from '../servers/away.ts'
 import { type Member, stayersOf, seedOf } from '../servers/members.ts'
 import { type HostDecision, perMember } from './per-member.ts'
-import { isRunning, lacks } from '../actions/prepared.ts'
+import { hasConfig, isRunning, lacks } from '../actions/prepared.ts'
 import { ruleResult } from './rule-result.ts'
 import { isVipHeld } from '../actions/wanted-vip.ts'
 import { serverBefore } from '../actions/server-before.ts'
 import { needsRestart, startAction } from '../actions/start-action.ts'
+import { isUpgrade } from '../upgrade/is-upgrade.ts'
 import { waitApi, waitCa, waitNode, waitServerFirst, waitPrepared, waitVip } from '../waits/wait.ts'
 
 const isUp = (member: Member): boolean =>
@@ -19,8 +20,22 @@ const isUp = (member: Member): boolean =>
 const lacksNothing = (input: PlanInput, agent: Member): boolean =>
   (agent.heard.node ?? 'absent') !== 'absent' && isAway(input, agent)
 
+/**
+ * Restarts take turns, so that most agents go on working, and a host that is stuck keeps its turn. An agent
+ * that is down has nothing to lose, and waits only for its servers; for another version it takes its turn.
+ */
+const cannotWait = (input: PlanInput, agent: Member): boolean =>
+  (agent.own.k3s?.state === 'stopped' || agent.own.k3s?.state === 'failed') &&
+  !isUpgrade(agent) &&
+  !isAway(input, agent) &&
+  waitCa(input) === null &&
+  stayersOf(input, 'server').every((server) => hasConfig(input, server) && !needsRestart(input, server))
+
+const isLeftAlone = (input: PlanInput, agent: Member): boolean =>
+  isUp(agent) || (needsRestart(input, agent) && !cannotWait(input, agent))
+
 const decideHost = (input: PlanInput, agent: Member): HostDecision => {
-  if (isUp(agent) || needsRestart(input, agent)) return null
+  if (isLeftAlone(input, agent)) return null
   if (isRunning(agent)) return lacksNothing(input, agent) ? null : { wait: waitNode(agent) }
   const unclear = agent.own.k3s?.wasActive === true ? null : waitCa(input)
   if (unclear !== null) return { wait: unclear }
