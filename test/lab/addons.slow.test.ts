@@ -58,7 +58,7 @@ describe.skipIf(skipOrFail())('add-ons', () => {
     writeFileSync(join(site.place, 'web.yaml'), web('second'))
     expect(await apply(apps)).toMatchObject([{ ready: true }])
     expect(await names('deployments')).toEqual(['second'])
-    expect(await apply('')).toEqual([])
+    expect(await apply('')).toBeUndefined()
     expect([
       ...(await names('deployments')),
       ...(await names('addons.k3s.cattle.io -n kube-system')).filter((name) => name.includes('drover')),
