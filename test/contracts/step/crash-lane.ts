@@ -42,10 +42,15 @@ const dies = (program: string, args: readonly string[]): Promise<boolean> =>
 
 const COUNTED = /k3s-(?:started|installed)\.json$|meta\.json$/
 
+/** Nothing tells that k3s has set its certificates aside, and to do so again changes nothing. */
+const isRepeat = (line: string, at: number, all: readonly string[]): boolean =>
+  line === 'certificates aside' && all[at - 1] === line
+
 /** Files, processes and mounts of a host, and what k3s did on it; without files that hold times and counts. */
 const outcome = (root: string): string => {
   const files = Object.entries(pictureOf(root, true)).filter(([path]) => !COUNTED.test(path))
-  return JSON.stringify([ledgerOf(root), files.toSorted(([a], [b]) => (a < b ? -1 : 1))], null, 1)
+  const ledger = ledgerOf(root).filter((line, at, all) => !isRepeat(line, at, all))
+  return JSON.stringify([ledger, files.toSorted(([a], [b]) => (a < b ? -1 : 1))], null, 1)
 }
 
 /**

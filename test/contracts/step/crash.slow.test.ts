@@ -4,7 +4,7 @@ import { CASES } from './step-case.ts'
 
 const lane = createCrashLane()
 /** These change one thing, each by one call, or nothing on the host itself. */
-const ONE_CHANGE = new Set(['snapshot.copy', 'node.drain', 'etcd.remove'])
+const ONE_CHANGE = new Set(['snapshot.copy', 'node.drain', 'node.label', 'etcd.remove'])
 
 describe.each(CASES)('%s', (kind) => {
   it('reaches the same end when killed before and after any append of its journal', async () => {

@@ -18,7 +18,8 @@ const isSet = async (host: HostReader, part: VipPart | null): Promise<boolean> =
   if (part !== null)
     return vipText(await readVipPart(host)) === vipText(part) && (await isVipKept(host, part))
   const left = await Promise.all(Object.values(VIP_AT).map((path) => host.files.has(path)))
-  return !left.includes(true) && isStopped(await host.units.state(VIP.unit))
+  const unit = await host.units.state(VIP.unit)
+  return !left.includes(true) && isStopped(unit) && unit.load !== 'loaded'
 }
 
 const check = async (host: HostReader, { params: { cluster, vip } }: Context): Promise<Check> => {
