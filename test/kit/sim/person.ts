@@ -1,4 +1,4 @@
-import { render, type RunState } from '@drover/protocol'
+import { type Forecast, render, type RunState } from '@drover/protocol'
 import { parseSpec } from '../../../packages/coordinator/src/core/spec/parse-spec.ts'
 import { makeForecast } from '../../../packages/coordinator/src/loop/make-forecast.ts'
 import { retryRun } from '../../../packages/coordinator/src/loop/steer.ts'
@@ -43,12 +43,19 @@ const LAST = {
   adopt: { does: takeOver, isDecided: isTakenOver },
 } as const satisfies Record<LastWish, object>
 
+/** A plan says so where it leaves out a host that has yet to tell what it is; somebody waits for that one. */
+const leavesNobodyOut = ({ world: { machines } }: Site, { findings }: Forecast): boolean =>
+  !findings.some(
+    ({ said, on }) =>
+      said.code === 'finding.no-inventory' && machines.some(({ id, isGone }) => !isGone && on.includes(id)),
+  )
+
 const approveNext = async (site: Site, person: Person, coordinator: SimCoordinator): Promise<void> => {
   const text = site.story.specs[person.approved]
   const spec = text === undefined ? null : parseSpec(text).spec
   if (spec === null) return
-  if (!(await isApproved(coordinator, () => makeForecast(coordinator.context, { spec, by: 'somebody' }))))
-    return
+  const predict = () => makeForecast(coordinator.context, { spec, by: 'somebody' })
+  if (!(await isApproved(coordinator, predict, (plan) => leavesNobodyOut(site, plan)))) return
   person.approved += 1
   site.world.note(`spec ${String(person.approved)} is approved`)
 }

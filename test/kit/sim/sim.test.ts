@@ -54,7 +54,8 @@ describe('whatever happens, it comes to the same cluster', () => {
     ['upgrade', 324] as [string, number],
     ['rotate', 1] as [string, number],
     ['adopt', 2] as [string, number],
-    ['one', 1] as [string, number],
+    // Its worker is cut off before it has told what it is.
+    ['one', 20] as [string, number],
   ]
   it.each(seeds)('%s, seed %i', async (name, seed) => {
     const { faults } = await told(name, seed, BY_DICE)
