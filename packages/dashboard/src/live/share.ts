@@ -7,6 +7,9 @@ const NAME = 'drover-live'
 /** For so long a hidden tab goes on. */
 const HIDDEN_MS = 5 * 60_000
 
+/** The first picture is drawn before the stream is opened, which then brings what was missed. */
+const DRAW_MS = 100
+
 /** `ask`: for the picture; `nudge`: try again now. */
 type Message = Word | 'ask' | 'nudge'
 
@@ -55,10 +58,13 @@ export const shareLive = (store: Store, api: Api): Shared => {
   const tell = (word: Word): void => (take(store, word), post(word))
   const end = new AbortController()
   // Each tab gets its first picture itself: that is quicker than to learn whether another one reads.
-  const first = api.call('live.read', {}).then(
-    (picture) => !end.signal.aborted && store.get().live === null && take(store, { picture }),
-    () => post('ask'),
-  )
+  const first = api
+    .call('live.read', {})
+    .then(
+      (picture) => !end.signal.aborted && store.get().live === null && take(store, { picture }),
+      () => post('ask'),
+    )
+    .then(() => new Promise((next) => setTimeout(next, DRAW_MS)))
   const turns = createTurns(async (signal) => {
     await first
     await readStream({ api, seq: () => store.get().live?.seq ?? null, tell, nudges, signal })
