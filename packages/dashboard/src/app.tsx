@@ -54,6 +54,7 @@ export const App = ({ store, connection, go }: Props) => {
   const ageMs = ageOf(heard)
   const isStale = live !== null && (ageMs > STALE_MS || retryAt !== null || !navigator.onLine)
   useEffect(() => void document.body.classList.toggle('old', isStale), [isStale])
+  const drawn = useRef(0)
   if (!session || live === null) return <Outside {...state} />
   const page = {
     ...connection,
@@ -63,6 +64,7 @@ export const App = ({ store, connection, go }: Props) => {
     live,
     now: live.at + (isStale ? 0 : ageMs),
     isStale,
+    isFirst: (drawn.current += 1) === 1,
     go,
   }
   return (

@@ -15,6 +15,8 @@ export type Page = Connection & {
   readonly live: Live
   readonly now: number
   readonly isStale: boolean
+  /** No screen has been drawn before this one. */
+  readonly isFirst: boolean
   /** `isSame`: it is the same screen, so that focus and history stay. */
   readonly go: (url: string, isSame?: boolean) => void
 }

@@ -141,13 +141,12 @@ const Below = ({ told }: { readonly told: readonly Told[] }) => {
   )
 }
 
-let wasShown = false
-
-/** Do I have to do anything, and where. The first time the sentence doesn't wait for the tables below it. */
+/** Do I have to do anything, and where. The first sentence doesn't wait for the tables below it. */
 export const Fleet = () => {
-  const [{ clusters, hosts }, told, mayAdd] = [usePage().live, useGoingOn(), useRight('operate')]
-  const [isWhole, setWhole] = useState(wasShown)
-  useEffect(() => setWhole((wasShown = true)), [])
+  const page = usePage()
+  const [{ clusters, hosts }, told, mayAdd] = [page.live, useGoingOn(), useRight('operate')]
+  const [isWhole, setWhole] = useState(!page.isFirst)
+  useEffect(() => setWhole(true), [])
   const [path, text] = hosts.length === 0 ? ['/add', 'Add hosts'] : ['/new', 'Describe a cluster']
   return (
     <>
