@@ -76,24 +76,27 @@ describe.skipIf(hasNoBrowser())('the web page, by keyboard alone', { timeout: 12
   })
 
   it('reads one stream for two tabs, outlives the tab that reads it, and a coordinator that is away', async () => {
+    await sees(page, /node-6/, 'main')
+    await site.enrol(7)
+    await sees(page, /node-7/, 'main') // it reads by now
     const streams: string[] = []
     site.coordinator.app.server.on(
       'request',
       ({ url = '' }) => void (url.includes('/live/changes') && streams.push(url)),
     )
     const second = await site.tab(profile, '/hosts')
-    await site.enrol(7)
-    await sees(second, /^7 hosts/)
-    expect(streams).toEqual([])
-    await page.close()
     await site.enrol(8)
     await sees(second, /^8 hosts/)
-    await site.coordinator.stop()
-    await sees(second, /^The coordinator hasn't responded since/)
-    expect(await textOf(second, 'main')).toMatch(/At [\d:]+ ?8 hosts/)
-    await site.start()
+    expect(streams).toEqual([])
+    await page.close()
     await site.enrol(9)
     await sees(second, /^9 hosts/)
+    await site.coordinator.stop()
+    await sees(second, /^The coordinator hasn't responded since/)
+    expect(await textOf(second, 'main')).toMatch(/At [\d:]+ ?9 hosts/)
+    await site.start()
+    await site.enrol(10)
+    await sees(second, /^10 hosts/)
     expect(streams).toHaveLength(1)
   })
 
