@@ -424,10 +424,10 @@ change_host() {
   systemctl --quiet enable drover-agent.service
   if [ "$RESTART" = yes ]; then
     rm -f "$RUN_DIR/agent-state.json"
-    systemctl restart drover-agent.service
-    rm -f "$RESTART_MARK"
+    # It fails where the agent ends at once; await_agent sees that, and takes the release back.
+    if systemctl restart drover-agent.service; then rm -f "$RESTART_MARK"; fi
   else
-    systemctl start drover-agent.service
+    systemctl start drover-agent.service || true
   fi
 }
 

@@ -190,9 +190,14 @@ describe.skipIf(skipOrFail())('install.sh on real hosts', () => {
       expect((await script(host, `--url ${site.url} --key ${KEY}`)).code).toBe(0)
     })
 
-    test('a release that does not run is taken back', async () => {
+    test('a release that does not run is taken back, also where systemctl fails for it', async () => {
       await site.offer(stub('1.2.0', { node: brokenNode }))
-      const { code, stderr } = await script(host, `--url ${site.url} --key ${KEY}`)
+      await host.must(
+        'mkdir /tmp/fails; printf \'#!/bin/sh\\n/usr/bin/systemctl "$@" && [ "$1" != restart ]\\n\' >/tmp/fails/systemctl; chmod +x /tmp/fails/systemctl',
+      )
+      const { code, stderr } = await host.sh(
+        `curl -fsSk ${site.url}/install.sh -o /tmp/install.sh && PATH=/tmp/fails:$PATH sh /tmp/install.sh --url ${site.url} --key ${KEY}`,
+      )
       expect([code, stderr]).toEqual([
         1,
         expect.stringMatching(/cannot go on[^]*rolled back to the previous version \(1\.1\.0\)/),
