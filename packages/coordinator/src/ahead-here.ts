@@ -2,6 +2,7 @@ import { X509Certificate } from 'node:crypto'
 import { type Finding, type Said, say, type Time } from '@drover/protocol'
 import type { Context } from './context.ts'
 import { type ApiTokenRow, readApiTokens } from './store/api-tokens.ts'
+import { findFailingTasks } from './show/tasks.ts'
 import { dayOf } from './day-of.ts'
 
 const DAY = 86_400_000
@@ -48,4 +49,5 @@ const findCertificate = ({ keys, wallTime }: Context): Finding[] => {
 export const findAheadHere = async (context: Context): Promise<Finding[]> => [
   ...findCertificate(context),
   ...(await findTokens(context)),
+  ...findFailingTasks(context.world, context.now()),
 ]

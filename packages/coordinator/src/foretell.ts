@@ -4,7 +4,6 @@ import { commit } from './commit.ts'
 import type { Context } from './context.ts'
 import { inPieces } from './in-pieces.ts'
 import { noteFreeSpace } from './note-free-space.ts'
-import { repeat } from './repeat.ts'
 import { showEtcd } from './show/etcd.ts'
 import { showSchedules } from './show/schedules.ts'
 import { findWhatComes } from './show/what-comes.ts'
@@ -12,7 +11,6 @@ import type { ClusterRow } from './store/clusters.ts'
 import type { NewEvent } from './store/events.ts'
 import { readSetting } from './store/settings.ts'
 
-const EVERY = 300_000
 /** The setting with what was told and still holds. */
 const TOLD = 'foretold'
 
@@ -60,10 +58,10 @@ export const foretell = async (context: Context, before: Ahead): Promise<Ahead> 
   return ahead
 }
 
-/** Looks every five minutes; returns how to stop, which resolves when the last look is over. */
-export const keepForetelling = (context: Context): (() => Promise<void>) => {
+/** The background task around {@link foretell}: it remembers what the previous run found. */
+export const createForeteller = (context: Context): (() => Promise<void>) => {
   let ahead: Ahead = new Map()
-  return repeat(context, { everyMs: EVERY, failure: "what is ahead of clusters can't be told" }, async () => {
+  return async () => {
     ahead = await foretell(context, ahead)
-  })
+  }
 }

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { useStore } from '@drover/test/kit/coordinator/use-store.ts'
 import { homeAt } from './home.ts'
-import { backUp } from './keep-backups.ts'
+import { backUp, backUpHourly } from './keep-backups.ts'
 
 const store = useStore()
 const held = { root: '', hour: 0, disk: 0 }
@@ -33,6 +33,26 @@ const hour = async (): Promise<void> => {
 }
 
 describe('hourly backups', () => {
+  it('are made at a start unless the newest is less than an hour old', async () => {
+    const startAfter = (minutes: number) => {
+      const now = () => Date.now() + minutes * 60_000
+      const place = {
+        home: homeAt(held.root),
+        db: store.opened.db,
+        now,
+        wallTime: now,
+        freeBytes: async () => held.disk,
+      }
+      return backUpHourly(place, async (file) => writeFileSync(file, ''))
+    }
+    const counts = []
+    for (const minutes of [0, 1, 59, 61]) {
+      await startAfter(minutes)
+      counts.push(names().length)
+    }
+    expect(counts).toEqual([1, 1, 1, 2])
+  })
+
   it('are the newest 24', async () => {
     for (let count = 0; count < 26; count += 1) await hour()
     expect([names().length, names()[0]]).toEqual([24, 'drover-2026-01-01T03-00-00-000Z.db'])

@@ -3,15 +3,17 @@ import { join } from 'node:path'
 import { DroverError } from '@drover/protocol'
 import type { Context } from './context.ts'
 import { tooLittle } from './free-space.ts'
-import { repeat } from './repeat.ts'
 import { forgetAnswers } from './store/requests.ts'
 
 const HOUR = 3_600_000
 const KEPT = 24
 
 /** Writes a whole, verified copy of the database to a file. */
-type Backup = (file: string) => Promise<void>
+export type Backup = (file: string) => Promise<void>
 type Place = Pick<Context, 'home' | 'db' | 'freeBytes' | 'now'>
+
+const listBackups = async (home: Context['home']): Promise<string[]> =>
+  (await readdir(home.backups)).filter((name) => /^drover-.*\.db$/.test(name)).toSorted()
 
 /**
  * Writes a copy of the database beside the newest ones of before, 24 in all. Old ones go first, and more of
@@ -19,7 +21,7 @@ type Place = Pick<Context, 'home' | 'db' | 'freeBytes' | 'now'>
  * storage.full where that is not enough.
  */
 export const backUp = async ({ home, db, freeBytes, now }: Place, backup: Backup): Promise<void> => {
-  const old = (await readdir(home.backups)).filter((name) => /^drover-.*\.db$/.test(name)).toSorted()
+  const old = await listBackups(home)
   const remove = (name: string): Promise<void> => rm(join(home.backups, name))
   for (const name of old.splice(0, old.length - (KEPT - 1))) await remove(name)
   // One copy, and room for the database to grow by as much: it is small also where the disk is.
@@ -45,6 +47,15 @@ const nameAfter = (newest: string | undefined, now: number): string => {
   return nameOf(Number.isNaN(before) ? now : before + 1)
 }
 
-/** Backs the database up every hour; returns how to stop. */
-export const keepBackups = (context: Context, backup: Backup): (() => Promise<void>) =>
-  repeat(context, { everyMs: HOUR, failure: 'hourly backup failed' }, () => backUp(context, backup))
+/**
+ * Backs the database up unless the newest backup is less than an hour old. Going by the file's age means that
+ * frequent restarts neither prevent backups nor push the older ones out.
+ */
+export const backUpHourly = async (
+  context: Place & Pick<Context, 'wallTime'>,
+  backup: Backup,
+): Promise<void> => {
+  const newest = (await listBackups(context.home)).at(-1)
+  const writtenAt = newest === undefined ? 0 : (await stat(join(context.home.backups, newest))).mtimeMs
+  if (Math.abs(context.wallTime() - writtenAt) >= HOUR) await backUp(context, backup)
+}

@@ -1,10 +1,8 @@
 import { setTimeout as wait } from 'node:timers/promises'
 import type { Context } from './context.ts'
-import { repeat } from './repeat.ts'
 import { endOf, type Kept, RETENTION } from './store/retention.ts'
 import { transact } from './store/transact.ts'
 
-const HOUR = 3_600_000
 /** A bite that took longer than this, in ms, is followed by a smaller one. */
 const LONG = 5
 /** Between two bites everybody else has the database, for so many ms. */
@@ -39,13 +37,10 @@ export const forgetOld = async (place: Place, pace: Pace = {}): Promise<number> 
   return all
 }
 
-/** Does so now and every hour; returns how to stop, which resolves when the last bite is over. */
-export const keepHistory = (context: Context): (() => Promise<void>) => {
-  const failure = "old rows can't be removed from the database"
-  return repeat(context, { everyMs: HOUR, failure, atOnce: true }, async (signal) => {
-    const count = await forgetOld(context, { signal })
-    if (count === 0) return
-    context.world.known.steps.clear()
-    context.log.info({}, `removed ${String(count)} old rows from the database`)
-  })
+/** The background task around {@link forgetOld}. */
+export const pruneHistory = async (context: Context, signal: AbortSignal): Promise<void> => {
+  const count = await forgetOld(context, { signal })
+  if (count === 0) return
+  context.world.known.steps.clear()
+  context.log.info({}, `removed ${String(count)} old rows from the database`)
 }

@@ -1,13 +1,13 @@
+import { addAbortListener } from 'node:events'
 import type { Context } from './context.ts'
 import { checkNetwork } from './intake/check-network.ts'
-import { repeat } from './repeat.ts'
 import type { ClusterRow } from './store/clusters.ts'
 
 /**
  * In ms. Routes of the pod network take a moment after a run; what was wrong is soon looked at again, so that
  * `drover status` stops naming it; and the rest now and then, since others change networks too.
  */
-const AFTER = { look: 10_000, run: 20_000, fault: 60_000, well: 3_600_000 } as const
+const AFTER = { run: 20_000, fault: 60_000, well: 3_600_000 } as const
 
 /** True where the paths of a cluster are to be probed now. Not during a run: that opens and closes ports. */
 export const isCheckDue = ({ world, now }: Pick<Context, 'world' | 'now'>, { name }: ClusterRow): boolean => {
@@ -18,15 +18,15 @@ export const isCheckDue = ({ world, now }: Pick<Context, 'world' | 'now'>, { nam
   return now() - last.at >= (last.findings.some(({ level }) => level !== 'note') ? AFTER.fault : AFTER.well)
 }
 
-const checkDue = async (context: Context, signal: AbortSignal): Promise<void> => {
-  const { clusters, networkChecks } = context.world
-  for (const name of networkChecks.keys()) if (!clusters.has(name)) networkChecks.delete(name)
-  for (const cluster of clusters.values())
-    if (!signal.aborted && isCheckDue(context, cluster)) await checkNetwork(context, cluster)
-}
-
-/** Has one cluster after the other probe its paths when that is due; returns how to stop. */
-export const keepNetworkChecked = (context: Context): (() => Promise<void>) =>
-  repeat(context, { everyMs: AFTER.look, failure: "a network can't be checked" }, (signal) =>
-    checkDue(context, signal),
-  )
+/** Probes a cluster's paths. A check only reads and may wait long for hosts, so a stop doesn't wait for it. */
+export const checkNetworkUntil = (
+  context: Context,
+  cluster: ClusterRow,
+  signal: AbortSignal,
+): Promise<unknown> =>
+  new Promise((resolve, reject) => {
+    const listener = addAbortListener(signal, resolve)
+    checkNetwork(context, cluster)
+      .finally(() => listener[Symbol.dispose]())
+      .then(resolve, reject)
+  })

@@ -9,17 +9,11 @@ import type { Context } from './context.ts'
 import { createContext, type StartOptions } from './create-context.ts'
 import { createDecide } from './enrol/decide.ts'
 import { createHub, type Hub, type HubPolicy } from './hub/index.ts'
-import { keepHeadsTold } from './intake/audit-witnesses.ts'
 import { createHandlers } from './intake/handlers.ts'
 import { createSessionEvents } from './intake/sessions.ts'
-import { renewSeals } from './copies/renew-seals.ts'
-import { keepBackups } from './keep-backups.ts'
-import { keepForetelling } from './foretell.ts'
-import { keepNetworkChecked } from './keep-network-checked.ts'
-import { keepHistory } from './keep-history.ts'
-import { keepPolicies } from './loop/keep-policies.ts'
-import { keepTold } from './store-told.ts'
-import { keepNotifying } from './notify/keep-notifying.ts'
+import { storeTold } from './store-told.ts'
+import { createTasks } from './tasks/index.ts'
+import { startTasks } from './tasks/runner.ts'
 
 /** A running coordinator; `port` is the one that it listens on. */
 export type Running = {
@@ -50,19 +44,17 @@ export const start = async ({
   const app = await buildApp(context, limits)
   hub.attach(app.server)
   await app.listen({ host: settings.listen.host, port: settings.listen.port })
-  const chores = [keepBackups(context, opened.backup), ...CHORES.map((begin) => begin(context))]
-  const [stopChecks, stopTold] = [keepNetworkChecked(context), keepTold(context)]
+  const stopTasks = startTasks(context, createTasks(context, opened.backup))
   loop.wake(null)
   log.info(
     { address: settings.advertise.join(' ') },
     `coordinator ${context.version} is up, epoch ${String(context.epoch)}`,
   )
   const stop = async (): Promise<void> => {
-    void stopChecks() // a check only reads, and may wait for hosts for long
-    await Promise.all(chores.map((end) => end()))
+    await stopTasks()
     hub.stop()
     await loop.stop()
-    await stopTold()
+    await storeTold(context).catch((error: unknown) => log.error({ error }, "host reports can't be stored"))
     await app.close()
     await opened.close()
   }
@@ -74,27 +66,6 @@ export const start = async ({
     stop,
   }
 }
-
-/** Nothing waits for it but the end. */
-const keepSealsNew = (context: Context): (() => Promise<void>) => {
-  const end = new AbortController()
-  const over = renewSeals(context, end.signal).then(
-    (count) => {
-      if (count > 0)
-        context.log.info({}, `encrypted ${String(count)} snapshot copies again, each with its own key`)
-    },
-    (error: unknown) => {
-      if (!end.signal.aborted) context.log.warn({ error }, 'snapshot copies could not be encrypted again')
-    },
-  )
-  return () => {
-    end.abort()
-    return over
-  }
-}
-
-/** What goes on beside the loop, and ends before it; each gives how to stop. */
-const CHORES = [keepSealsNew, keepHistory, keepPolicies, keepForetelling, keepHeadsTold, keepNotifying]
 
 const hubOf = (context: Context, policy: Partial<HubPolicy>): Hub =>
   createHub({

@@ -3,7 +3,7 @@ import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coo
 import { enrolHost, makeScriptedHost, tellFacts } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { readHosts } from './store/hosts.ts'
-import { keepTold, storeTold } from './store-told.ts'
+import { flushHostReports, storeTold } from './store-told.ts'
 
 const HOSTS = [1, 2, 3].map((number) =>
   makeScriptedHost({ name: `node-${String(number)}`, ip: `10.0.0.1${String(number)}` }),
@@ -44,9 +44,8 @@ describe('what hosts tell', () => {
   })
 
   it('is stored when the coordinator stops', async () => {
-    const stop = keepTold(world.coordinator.context)
     await tellNews('a')
-    await stop()
+    await flushHostReports(world.coordinator.context, AbortSignal.abort())
     expect(await stored()).toEqual(known())
   })
 

@@ -2,12 +2,10 @@ import { setTimeout as wait } from 'node:timers/promises'
 import type { HostId } from '@drover/protocol'
 import { commit } from './commit.ts'
 import type { Context } from './context.ts'
-import { repeat } from './repeat.ts'
 import { isDiskFault } from './store/is-disk-fault.ts'
 import type { HostRow } from './store/hosts.ts'
 import { patchWorld } from './world/patch-world.ts'
 
-const EVERY = 5_000
 /** So many hosts are stored at a time; then everybody else is served for so many ms. */
 const [AT_ONCE, PAUSE] = [10, 100]
 
@@ -46,14 +44,6 @@ export const storeTold = async (
   }
 }
 
-/** Does so every few seconds; returns how to stop, which stores the rest. */
-export const keepTold = (context: Context): (() => Promise<void>) => {
-  const failure = "what hosts told can't be stored"
-  const stop = repeat(context, { everyMs: EVERY, failure }, (signal) =>
-    storeTold(context, () => wait(PAUSE, null, { signal }).catch(() => undefined)),
-  )
-  return async () => {
-    await stop()
-    await storeTold(context).catch((error: unknown) => context.log.error({ error }, failure))
-  }
-}
+/** The background task around {@link storeTold}: it pauses between batches, unless the coordinator stops. */
+export const flushHostReports = (context: Context, signal: AbortSignal): Promise<void> =>
+  storeTold(context, () => wait(PAUSE, null, { signal }).catch(() => undefined))

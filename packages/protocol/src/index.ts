@@ -399,3 +399,4 @@ export {
 export type { Session } from './resources/session.ts'
 export type { RestorePoint } from './resources/snapshot.ts'
 export { AUDIT_DAYS, auditDigest, findBreak } from './audit-chain.ts'
+export type { TaskShown } from './resources/task.ts'

@@ -6,11 +6,12 @@ import { homeAt } from '../../../packages/coordinator/src/home.ts'
 import type { Hub, HubSession } from '../../../packages/coordinator/src/hub/index.ts'
 import { createHandlers } from '../../../packages/coordinator/src/intake/handlers.ts'
 import { createSessionEvents } from '../../../packages/coordinator/src/intake/sessions.ts'
-import { doByPolicy } from '../../../packages/coordinator/src/loop/keep-policies.ts'
 import { reconcile } from '../../../packages/coordinator/src/loop/reconcile.ts'
 import { insertApiToken } from '../../../packages/coordinator/src/store/api-tokens.ts'
 import { storeTold } from '../../../packages/coordinator/src/store-told.ts'
 import { insertJoinToken } from '../../../packages/coordinator/src/store/join-tokens.ts'
+import { POLICIES } from '../../../packages/coordinator/src/tasks/policies.ts'
+import { runTask } from '../../../packages/coordinator/src/tasks/runner.ts'
 import { createQuietLog } from '../coordinator/quiet-log.ts'
 import { greetingOf } from '../wire/greeting.ts'
 import type { SimAgent } from './agent-state.ts'
@@ -52,7 +53,7 @@ export type CoordinatorOptions = {
 const PACE = 250
 const TICK = 5_000
 /** So often the coordinator looks what it has to do by itself. */
-const POLICIES = 30_000
+const TASKS_EVERY_MS = 30_000
 const DAY = 86_400_000
 
 type Inner = {
@@ -137,10 +138,10 @@ export const startCoordinator = async (options: CoordinatorOptions): Promise<Sim
   await tick()
   const lookAhead = async (): Promise<void> => {
     if (inner.isDead) return
-    options.world.timeline.after(POLICIES, lookAhead)
-    await does(() => doByPolicy(context))
+    options.world.timeline.after(TASKS_EVERY_MS, lookAhead)
+    for (const task of POLICIES) await does(() => runTask(context, task))
   }
-  options.world.timeline.after(POLICIES, lookAhead)
+  options.world.timeline.after(TASKS_EVERY_MS, lookAhead)
   return {
     context,
     does,

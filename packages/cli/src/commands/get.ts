@@ -21,6 +21,7 @@ import {
 import { listText, type Output, OUTPUTS } from '../render/output.ts'
 import { DIALLED_LISTING, portsText } from '../render/ports.ts'
 import { receiverListing } from '../render/receivers.ts'
+import { taskListing } from '../render/tasks.ts'
 import { topologyText } from '../render/topology.ts'
 import { topologySvg } from '../render/topology-svg.ts'
 import { versionListing } from '../render/versions.ts'
@@ -93,6 +94,7 @@ const LISTS: Readonly<Record<string, (io: Io, output: Output, asked: Asked) => P
   },
   receivers: async (io, output) =>
     listText(await io.client().call('receiver.list'), receiverListing(io.now()), output),
+  tasks: async (io, output) => listText(await io.client().call('task.list'), taskListing(io.now()), output),
   audit: async (io, output, { cluster, since = '7d' }) => {
     const all = await readDeeds(io, minutesOf(since) * 60_000)
     return listText(
@@ -171,7 +173,7 @@ export const get: CliCommand = (program: Command, io) => {
   program
     .command('get')
     .description(
-      'list hosts, clusters, runs, tokens, artifacts, snapshots, etcd members of a cluster, its open ports, its topology (hosts and networks), firings (what schedules did and will do), certificates (until when they are valid), versions (of k3s and Drover), receivers (where word goes), or audit (who did what)',
+      'list hosts, clusters, runs, tokens, artifacts, snapshots, etcd members of a cluster, its open ports, its topology (hosts and networks), firings (what schedules did and will do), certificates (until when they are valid), versions (of k3s and Drover), receivers (where word goes), tasks (what the coordinator does in the background), or audit (who did what)',
     )
     .addArgument(new Argument('<what>', 'what to list').choices(Object.keys(LISTS)))
     .argument(

@@ -20,6 +20,7 @@ import { runs } from './runs.ts'
 import { sessions } from './sessions.ts'
 import { snapshots } from './snapshots.ts'
 import { succession } from './succession.ts'
+import { tasks } from './tasks.ts'
 import { tokens } from './tokens.ts'
 import { versions } from './versions.ts'
 import type { Handlers } from './types.ts'
@@ -42,6 +43,7 @@ export const HANDLERS: Handlers<string> = {
   ...certificates,
   ...versions,
   ...findings,
+  ...tasks,
   ...events,
   ...succession,
   ...installer,

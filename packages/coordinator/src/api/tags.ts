@@ -40,6 +40,7 @@ export const TAGS: { readonly [N in Noun]: Tag } = {
   api: COORDINATOR,
   health: COORDINATOR,
   event: COORDINATOR,
+  task: { name: 'Background tasks', description: 'What the coordinator does periodically, and how it went.' },
   finding: COORDINATOR,
   succession: COORDINATOR,
   live: COORDINATOR,

@@ -1,16 +1,12 @@
 import { type AuditHead, type AuditWitness, DroverError } from '@drover/protocol'
 import type { Context } from '../context.ts'
 import type { HubSession } from '../hub/index.ts'
-import { repeat } from '../repeat.ts'
 import { readAuditHead } from '../store/audit.ts'
 import type { HostRow } from '../store/hosts.ts'
 import { askHost } from './ask-host.ts'
 
-/**
- * In ms: between two looks for a new head, and between two heads for one host, since each is a write to its
- * disk.
- */
-const EVERY = { look: 10_000, head: 300_000 } as const
+/** The least time between two heads for one host, since each is a write to its disk. */
+const HEAD_INTERVAL_MS = 300_000
 /** So many hosts are asked for what they keep: those that have been there longest. */
 const ASKED = 5
 
@@ -27,17 +23,11 @@ export const createHeadTeller = (context: Context): (() => Promise<void>) => {
     const head = { ...(await readAuditHead(context.db)), at: context.now() }
     for (const { session } of witnessesOf(context)) {
       const { seq = 0, at = -Infinity } = told.get(session) ?? {}
-      if (head.seq === seq || head.at - at < EVERY.head) continue
+      if (head.seq === seq || head.at - at < HEAD_INTERVAL_MS) continue
       told.set(session, head)
       session.send('audit.keep', head).catch(() => undefined) // its next session is told again
     }
   }
-}
-
-/** Tells the hosts now and then; returns how to stop. */
-export const keepHeadsTold = (context: Context): (() => Promise<void>) => {
-  const failure = "the hosts can't be told the head of the audit log"
-  return repeat(context, { everyMs: EVERY.look, failure }, createHeadTeller(context))
 }
 
 /** What it was told before it enrolled is of another coordinator's log. */

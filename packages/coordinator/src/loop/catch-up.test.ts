@@ -12,7 +12,8 @@ import type { TestCoordinator } from '@drover/test/kit/coordinator/coordinator.t
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { describe, expect, it } from 'vitest'
 import { readEvents } from '../store/events.ts'
-import { catchUp } from './catch-up.ts'
+import { CATCH_UP } from '../tasks/policies.ts'
+import { runTask } from '../tasks/runner.ts'
 
 const LATER = SMALL.replace('v1.36.2', 'v1.36.3').replace('a'.repeat(64), 'b'.repeat(64))
 
@@ -45,7 +46,7 @@ describe('an agent that is away while its cluster goes over to another k3s', () 
   const comeBack = async (): Promise<void> => {
     await connectHost(world.coordinator, third(), world.site.nodes)
     await step(world.coordinator, world.site)
-    await catchUp(world.coordinator.context)
+    await runTask(world.coordinator.context, CATCH_UP)
   }
   const read = async (path: string): Promise<string> =>
     (await call(world.coordinator, `GET /api/v1/${path}`, { token: world.admin })).text
@@ -59,7 +60,7 @@ describe('an agent that is away while its cluster goes over to another k3s', () 
     expect(await read('clusters/home')).toContain('finding.missed-turn')
     expect(await read('versions')).toContain('"later":["node-3"]')
 
-    await catchUp(world.coordinator.context)
+    await runTask(world.coordinator.context, CATCH_UP)
     expect(world.coordinator.context.world.runs.get('home')).toBe(run)
     await comeBack()
     await world.until('done')

@@ -7,7 +7,7 @@ import type { RunRow } from '../store/runs.ts'
 import { nameOf } from '../world/name-of.ts'
 import { isHeard } from '../world/world.ts'
 import { awaitOrders } from './await-orders.ts'
-import { doAlone, mayTry } from './do-alone.ts'
+import { doAlone } from './do-alone.ts'
 import { forecastRequest, type StoredForecast } from './make-forecast.ts'
 
 /** Nobody approves it anew: it is the rest of a plan that was approved. */
@@ -48,26 +48,28 @@ const predict = async (context: Context, { name, spec, settled }: ClusterRow): P
   return forecastRequest(context, { cluster: name, spec, settled, requests: [], by: BY })
 }
 
-const catchUpIn = async (context: Context, cluster: ClusterRow): Promise<void> => {
+/** Whether a host is back that the cluster's last run ended without. */
+export const isCatchUpDue = (context: Context, { name }: ClusterRow): boolean => {
+  const run = context.world.runs.get(name)
+  return run !== undefined && backFrom(context, run).length > 0
+}
+
+/**
+ * Gives hosts that were offline during a run what they missed: in a run of its own, which waits for the
+ * upgrade window like any other.
+ */
+export const catchUp = async (context: Context, cluster: ClusterRow): Promise<void> => {
   const run = context.world.runs.get(cluster.name)
-  const back = run === undefined ? [] : backFrom(context, run)
-  if (run === undefined || back.length === 0 || !mayTry(context, cluster, 'catch-up')) return
+  if (run === undefined) return
+  const back = backFrom(context, run)
   const made = await predict(context, cluster)
   if (isQuiet(made.forecast)) return settle(context, run, back)
   const hosts = back.map((id) => nameOf(context.world, id)).join(', ')
   await doAlone(context, cluster, {
-    what: 'catch-up',
+    task: 'catch-up',
     by: BY,
     begun: say('run.catches-up', { hosts, run: run.id }),
-    predict: async () => Promise.resolve(made),
+    plan: async () => Promise.resolve(made),
     against: against(leftBy(run)),
   })
-}
-
-/**
- * Hosts that were silent when their turn came get what they missed as soon as they are back: in a run of its
- * own, which waits for the window of upgrades like any other.
- */
-export const catchUp = async (context: Context): Promise<void> => {
-  for (const cluster of context.world.clusters.values()) await catchUpIn(context, cluster)
 }

@@ -5,7 +5,8 @@ import { cutHost, inventoryOf } from '@drover/test/kit/coordinator/scripted-host
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { describe, expect, it } from 'vitest'
 import { readEvents } from '../store/events.ts'
-import { renewCertificates } from './renew-certificates.ts'
+import { RENEW_CERTIFICATES } from '../tasks/policies.ts'
+import { runTask } from '../tasks/runner.ts'
 
 const DAY = 86_400_000
 const HOUR = 3_600_000
@@ -35,7 +36,7 @@ const tellEnd = async (days: number, host = world.site.hosts[0]): Promise<void> 
 }
 
 const look = async (): Promise<string | undefined> => {
-  await renewCertificates(world.coordinator.context)
+  await runTask(world.coordinator.context, RENEW_CERTIFICATES)
   return world.coordinator.context.world.runs.get('home')?.approvedBy
 }
 const saidNow = async (): Promise<readonly string[]> =>

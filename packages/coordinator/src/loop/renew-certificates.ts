@@ -5,9 +5,8 @@ import { dayOf } from '../day-of.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import { readServed } from '../store/requests.ts'
 import { endingSoon } from '../world/ending-soon.ts'
-import { aloneKey } from '../world/unable.ts'
 import { isHeard } from '../world/world.ts'
-import { doAlone, mayTry } from './do-alone.ts'
+import { doAlone } from './do-alone.ts'
 import { askRotation } from './rotate.ts'
 
 /** Who approves what the spec's own window is for. */
@@ -30,40 +29,22 @@ const isAtRest = ({ world }: Context, { name }: ClusterRow): boolean => {
   return run === undefined || run.state.kind === 'done'
 }
 
-/** When certificates end that are renewed now; null: none are. */
-const dueIn = async (context: Context, cluster: ClusterRow): Promise<number | null> => {
-  const { db, now } = context
-  if (!isOpen(cluster.spec, now()) || !isAtRest(context, cluster)) return null
-  const ends = firstEnd(context, cluster)
-  if (ends === null || !mayTry(context, cluster, 'renewal')) return null
-  const lately = await readServed(db, { cluster: cluster.name, kind: 'rotate', since: now() - PAUSE })
-  return lately.some(({ params }) => 'what' in params && params.what === 'certificates') ? null : ends
-}
+/** Whether certificates of the cluster expire soon, its upgrade window is open, and no run comes first. */
+export const isRenewalDue = (context: Context, cluster: ClusterRow): boolean =>
+  isOpen(cluster.spec, context.now()) && isAtRest(context, cluster) && firstEnd(context, cluster) !== null
 
-const renew = async (context: Context, cluster: ClusterRow, ends: number): Promise<void> => {
+/** Renews k3s's certificates before they expire: k3s itself does so only when it starts. */
+export const renewCertificates = async (context: Context, cluster: ClusterRow): Promise<void> => {
+  const { db, now } = context
+  const ends = firstEnd(context, cluster)
+  const lately = await readServed(db, { cluster: cluster.name, kind: 'rotate', since: now() - PAUSE })
+  if (ends === null || lately.some(({ params }) => 'what' in params && params.what === 'certificates')) return
   const about = { cluster: cluster.name, date: dayOf(ends) }
-  const before = context.world.unable.get(aloneKey('renewal', cluster.name))?.why
-  const why = await doAlone(context, cluster, {
-    what: 'renewal',
+  await doAlone(context, cluster, {
+    task: 'renew-certificates',
     by: BY,
     begun: say('renewal.begun', about),
-    predict: () => askRotation(context, cluster, { what: 'certificates', by: BY, inWindow: true }),
+    blocked: (why) => say('renewal.blocked', { ...about, why }),
+    plan: () => askRotation(context, cluster, { what: 'certificates', by: BY, inWindow: true }),
   })
-  if (why === null || why === before) return
-  await context.tell({
-    at: context.now(),
-    cluster: cluster.name,
-    said: say('renewal.blocked', { ...about, why }),
-  })
-}
-
-/**
- * Renews k3s's certificates before they end, in the clusters whose specs have a window for upgrades: k3s does
- * so only as it starts.
- */
-export const renewCertificates = async (context: Context): Promise<void> => {
-  for (const cluster of context.world.clusters.values()) {
-    const ends = await dueIn(context, cluster)
-    if (ends !== null) await renew(context, cluster, ends)
-  }
 }

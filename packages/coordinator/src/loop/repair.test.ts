@@ -13,7 +13,8 @@ import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { describe, expect, it } from 'vitest'
 import { readEvents } from '../store/events.ts'
 import { isPaced } from './pace-members.ts'
-import { repairClusters } from './repair.ts'
+import { REPAIR } from '../tasks/policies.ts'
+import { runTask } from '../tasks/runner.ts'
 
 const SPEC = `${SMALL.replace('{ select: { role: server } }', '{ select: { role: server }, count: 3 }')}repair: { after: 15m }\n`
 const MINUTE = 60_000
@@ -63,17 +64,17 @@ describe('a spec that says after how long a server is replaced', () => {
     const [, second, third] = servers()
     await lose(third)
     await pass(14)
-    await repairClusters(world.coordinator.context)
+    await runTask(world.coordinator.context, REPAIR)
     expect(begun()).toBe('admin-person')
     await pass(1)
-    await repairClusters(world.coordinator.context)
+    await runTask(world.coordinator.context, REPAIR)
     expect(begun()).toBe('repair in the spec')
     await world.until('done')
     expect(servers().map(({ name }) => name)).not.toContain(third?.name)
     expect(servers()).toHaveLength(3)
     await lose(second)
     await pass(16)
-    await repairClusters(world.coordinator.context)
+    await runTask(world.coordinator.context, REPAIR)
     expect((await saidNow()).at(-1)).toContain('already replaced one within the last day')
     const { text } = await call(world.coordinator, 'GET /api/v1/clusters/home', { token: world.admin })
     expect(text).toContain('finding.repair-blocked')
@@ -87,7 +88,7 @@ describe('a spec that says after how long a server is replaced', () => {
     if (third === undefined) throw new Error('no third server')
     await lose(third)
     await pass(16)
-    await repairClusters(world.coordinator.context)
+    await runTask(world.coordinator.context, REPAIR)
     await world.until('done')
     const had = third.ledger.length
     third.volumes = volumes
@@ -121,7 +122,7 @@ describe('a spec that says after how long a server is replaced', () => {
     Object.assign(world.coordinator.hub.session(third?.id ?? '') ?? {}, { silentMs: () => MINUTE })
     await lose(third)
     await pass(14)
-    await repairClusters(world.coordinator.context)
+    await runTask(world.coordinator.context, REPAIR)
     expect(begun()).toBe('repair in the spec')
   })
 
@@ -135,15 +136,15 @@ describe('a spec that says after how long a server is replaced', () => {
     if (second === undefined || facts === undefined) throw new Error('no second server')
     second.facts = { ...facts, etcd: 'unhealthy' }
     await step(world.coordinator, world.site)
-    await repairClusters(world.coordinator.context)
+    await runTask(world.coordinator.context, REPAIR)
     expect((await saidNow()).at(-1)).toContain('only 1 of the 3 servers')
     second.facts = facts
     await step(world.coordinator, world.site)
-    await repairClusters(world.coordinator.context)
+    await runTask(world.coordinator.context, REPAIR)
     expect(begun()).toBe('admin-person')
     world.coordinator.clock.advance(15_000)
     await step(world.coordinator, world.site)
-    await repairClusters(world.coordinator.context)
+    await runTask(world.coordinator.context, REPAIR)
     expect(begun()).toBe('repair in the spec')
   })
 
@@ -158,7 +159,7 @@ describe('a spec that says after how long a server is replaced', () => {
     const [, , third] = servers()
     await lose(third)
     await pass(16)
-    await repairClusters(context)
+    await runTask(context, REPAIR)
     expect(begun()).toBe('repair in the spec')
     for (let second = 0; second < 100; second += 1) await step(world.coordinator, world.site)
     const spare = world.site.hosts.find(({ name }) => name === 'node-5')
@@ -176,7 +177,7 @@ describe('a spec that says after how long a server is replaced', () => {
     await flap(third, 2)
     await lose(third)
     await pass(16)
-    await repairClusters(world.coordinator.context)
+    await runTask(world.coordinator.context, REPAIR)
     expect(begun()).toBe('admin-person')
     const { json } = await call(world.coordinator, 'GET /api/v1/clusters/home', { token: world.admin })
     expect(json['findings']).toContainEqual({
@@ -192,7 +193,7 @@ describe('a spec that says after how long a server is replaced', () => {
       on: [third.name],
     })
     await pass(45)
-    await repairClusters(world.coordinator.context)
+    await runTask(world.coordinator.context, REPAIR)
     expect(begun()).toBe('repair in the spec')
   })
 })

@@ -1,11 +1,11 @@
-import { type HostId, render, say } from '@drover/protocol'
+import { type HostId, say } from '@drover/protocol'
 import type { Context } from '../context.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow } from '../store/hosts.ts'
 import { flapsOf } from '../world/flapping.ts'
 import { awaitsWindow } from '../world/awaits-window.ts'
 import { stillHeard } from '../world/still-heard.ts'
-import { approve } from './approve.ts'
+import { doAlone } from './do-alone.ts'
 import { replaceHost } from './replace-host.ts'
 
 /** Who approves what the spec's own policy asks for. */
@@ -18,7 +18,7 @@ const MS = { m: 60_000, h: 3_600_000 } as const
 const msOf = (after: string): number => Number.parseInt(after, 10) * (after.endsWith('h') ? MS.h : MS.m)
 
 /** A server that is gone, for so many minutes. */
-type Gone = { readonly cluster: ClusterRow; readonly host: HostRow; readonly minutes: number }
+type Gone = { readonly host: HostRow; readonly minutes: number }
 
 /** The servers that a cluster counts on. */
 const serversOf = ({ settled: { roles, leaving = [] } }: ClusterRow): readonly HostId[] =>
@@ -49,7 +49,7 @@ const goneFrom = (context: Context, cluster: ClusterRow): Gone | null => {
     return null
   const { onlineAt = now(), heardAt = onlineAt } = world.live.get(host.id) ?? {}
   const gone = now() - heardAt
-  return gone < msOf(policy.after) ? null : { cluster, host, minutes: Math.floor(gone / MS.m) }
+  return gone < msOf(policy.after) ? null : { host, minutes: Math.floor(gone / MS.m) }
 }
 
 const replacedLately = ({ world, now }: Context, { name }: ClusterRow): boolean => {
@@ -57,55 +57,24 @@ const replacedLately = ({ world, now }: Context, { name }: ClusterRow): boolean 
   return run?.approvedBy === POLICY && now() - run.startedAt < PAUSE
 }
 
-/** Replaces a server; gives why that can't be done without a person, or null. */
-const replace = async (context: Context, { cluster, host, minutes }: Gone): Promise<string | null> => {
-  if (replacedLately(context, cluster)) return 'it already replaced one within the last day'
-  const { row, forecast } = await replaceHost(context, host, { by: POLICY, unasked: true })
-  const wrong = forecast.findings.find(({ level }) => level === 'fatal')
-  if (wrong !== undefined) return render(wrong.said)
-  const about = { host: host.name, minutes, cluster: cluster.name }
-  await context.tell({
-    at: context.now(),
-    cluster: cluster.name,
-    host: host.name,
-    said: say('repair.begun', about),
+/** Whether a server of the cluster has been unreachable for as long as its spec's `repair` says. */
+export const isRepairDue = (context: Context, cluster: ClusterRow): boolean =>
+  goneFrom(context, cluster) !== null
+
+/** Replaces the dead server of a cluster; throws the reason where a person has to do it. */
+export const repairCluster = async (context: Context, cluster: ClusterRow): Promise<void> => {
+  const gone = goneFrom(context, cluster)
+  if (gone === null) return
+  const about = { host: gone.host.name, minutes: gone.minutes }
+  await doAlone(context, cluster, {
+    task: 'repair',
+    by: POLICY,
+    host: about.host,
+    begun: say('repair.begun', { ...about, cluster: cluster.name }),
+    blocked: (why) => say('repair.blocked', { ...about, why }),
+    plan: async () =>
+      replacedLately(context, cluster)
+        ? 'it already replaced one within the last day'
+        : replaceHost(context, gone.host, { by: POLICY, unasked: true }),
   })
-  await approve(context, { row, hash: row.hash, by: POLICY })
-  return null
-}
-
-/** How long it is until the next try, in ms: soon at first, since what stood in the way may pass, then seldom. */
-const AGAIN = { leastMs: 15_000, mostMs: 600_000 } as const
-
-/**
- * Replaces servers that are gone, in the clusters whose specs say so. Where a person has to do it, the world
- * knows why for as long as the host is away, and an event says so once.
- */
-export const repairClusters = async (context: Context): Promise<void> => {
-  const { repairs, live, clusters } = context.world
-  for (const id of repairs.keys()) if (live.get(id)?.online === true) repairs.delete(id)
-  for (const cluster of clusters.values()) {
-    const gone = goneFrom(context, cluster)
-    if (gone !== null && isDue(context, gone.host.id)) await repair(context, gone)
-  }
-}
-
-/** Each pause is as long as all before together. */
-const isDue = ({ world, now }: Context, id: HostId): boolean => {
-  const tried = world.repairs.get(id)
-  if (tried === undefined) return true
-  const pause = Math.min(AGAIN.mostMs, Math.max(AGAIN.leastMs, tried.at - tried.since))
-  return now() - tried.at >= pause
-}
-
-const repair = async (context: Context, gone: Gone): Promise<void> => {
-  const { repairs } = context.world
-  const { host, minutes, cluster } = gone
-  const why = await replace(context, gone)
-  if (why === null) return
-  const [before, at] = [repairs.get(host.id), context.now()]
-  repairs.set(host.id, { why, at, since: before?.since ?? at })
-  if (why === before?.why) return
-  const said = say('repair.blocked', { host: host.name, minutes, why })
-  await context.tell({ at, cluster: cluster.name, host: host.name, said })
 }

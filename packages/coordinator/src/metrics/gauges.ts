@@ -4,6 +4,7 @@ import type { Context } from '../context.ts'
 import { judgeSnapshots } from '../loop/choose-snapshot.ts'
 import { showCertificates } from '../show/certificates.ts'
 import type { HostRow } from '../store/hosts.ts'
+import type { TaskStatus } from '../world/tasks.ts'
 import { membersOf } from '../world/world.ts'
 
 type Source = {
@@ -88,6 +89,11 @@ const restorePointBytes = ofClusters(({ name }, { context }) => {
   return row && judgeSnapshots(context, row).find(({ isGood }) => isGood)?.snapshot.bytes
 })
 
+const ofTasks =
+  (measure: (task: TaskStatus) => Values): Measure =>
+  ({ context }) =>
+    [...context.world.tasks].flatMap(([task, status]) => under({ task }, measure(status)))
+
 /** Every metric: what it means, and how it is measured. */
 export const GAUGES: Readonly<Record<string, readonly [help: string, measure: Measure]>> = {
   drover_build_info: ['The version of the coordinator.', ({ live }) => [[{ version: live.version }, 1]]],
@@ -162,6 +168,22 @@ export const GAUGES: Readonly<Record<string, readonly [help: string, measure: Me
   drover_server_round_trip_seconds: [
     'The round trip between two servers at the last check of the network.',
     roundTrips,
+  ],
+  drover_task_last_run_timestamp_seconds: [
+    'When a background task last ran.',
+    ofTasks(({ lastRun }) => scaled(lastRun?.at, 1e-3)),
+  ],
+  drover_task_last_run_duration_seconds: [
+    'How long that run took.',
+    ofTasks(({ lastRun }) => scaled(lastRun?.durationMs, 1e-3)),
+  ],
+  drover_task_last_error_timestamp_seconds: [
+    "When it last failed; 0: not since the coordinator's start.",
+    ofTasks(({ lastError }) => scaled(lastError?.at ?? 0, 1e-3)),
+  ],
+  drover_task_failing: [
+    "For how many clusters it is failing now; 1 or 0 for a task that doesn't run per cluster.",
+    ofTasks(({ failures }) => failures.size),
   ],
   drover_receiver_failing: [
     "1 where the last message to a receiver didn't arrive.",

@@ -6,11 +6,9 @@ import type { Context } from '../context.ts'
 import type { Message } from '../core/notify/forms.ts'
 import { afterTry, isCause, isDue, type Notice, updateNotices } from '../core/notify/notices.ts'
 import { feedOf } from '../live/feed.ts'
-import { repeat } from '../repeat.ts'
 import { readReceivers, type ReceiverRow, updateReceiver } from '../store/receivers.ts'
 import { deliver } from './deliver.ts'
 
-const EVERY_MS = 5_000
 /** Chats take about one message a second. */
 const AT_ONCE = 5
 
@@ -75,7 +73,3 @@ export const notify = async (context: Context): Promise<void> => {
   const live = await feedOf(context).picture()
   await Promise.all(receivers.map((row) => serve(context, row, live)))
 }
-
-/** Does so every few seconds; returns how to stop. */
-export const keepNotifying = (context: Context): (() => Promise<void>) =>
-  repeat(context, { everyMs: EVERY_MS, failure: "word can't be sent" }, () => notify(context))

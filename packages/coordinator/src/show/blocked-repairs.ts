@@ -1,14 +1,18 @@
 import { type Finding, say } from '@drover/protocol'
 import type { ClusterRow } from '../store/clusters.ts'
+import { policyFailure } from '../world/tasks.ts'
 import { membersOf, type World } from '../world/world.ts'
 
-/** A finding for each server of a cluster that is gone, and that only a person can replace. */
-export const findBlockedRepairs = (world: World, { settled: { roles } }: ClusterRow): readonly Finding[] =>
-  world.repairs.size === 0
-    ? []
-    : membersOf(world, roles).flatMap(({ id, name }) => {
-        const tried = world.repairs.get(id)
-        if (tried === undefined) return []
-        const said = say('finding.repair-blocked', { host: name, why: tried.why })
-        return [{ level: 'asks', said, on: [id] }]
-      })
+/** A finding for the server of a cluster that is gone, and that only a person can replace. */
+export const findBlockedRepairs = (world: World, cluster: ClusterRow): readonly Finding[] => {
+  const why = policyFailure(world, 'repair', cluster.name)
+  if (why === undefined) return []
+  const { roles } = cluster.settled
+  return membersOf(world, roles)
+    .filter(({ id }) => roles[id] === 'server' && world.live.get(id)?.online !== true)
+    .map(({ id, name }) => ({
+      level: 'asks',
+      said: say('finding.repair-blocked', { host: name, why }),
+      on: [id],
+    }))
+}

@@ -2,7 +2,7 @@ import { type Finding, type Said, say } from '@drover/protocol'
 import type { ClusterRow } from '../store/clusters.ts'
 import { type Ending, endingSoon } from '../world/ending-soon.ts'
 import { nameOf } from '../world/name-of.ts'
-import { aloneKey } from '../world/unable.ts'
+import { policyFailure } from '../world/tasks.ts'
 import type { World } from '../world/world.ts'
 import { dayOf } from '../day-of.ts'
 
@@ -18,7 +18,7 @@ const ofLeaves = (
   { name, spec: { upgrade } }: ClusterRow,
   { level, named }: Leaves,
 ): Omit<Finding, 'on'> => {
-  const why = world.unable.get(aloneKey('renewal', name))?.why
+  const why = policyFailure(world, 'renew-certificates', name)
   if (why !== undefined) return { level: 'asks', said: say('finding.renewal-blocked', { ...named, why }) }
   if (upgrade?.window === undefined || level === 'asks')
     return { level, said: say('finding.certificates-end', named) }

@@ -1,6 +1,6 @@
 import { type Cluster, type HostId, STALE_AFTER } from '@drover/protocol'
 import type { ClusterRow } from '../store/clusters.ts'
-import { aloneKey } from '../world/unable.ts'
+import { POLICY_TASKS, policyFailure } from '../world/tasks.ts'
 import { stillGood } from '../world/kept.ts'
 import type { World } from '../world/world.ts'
 import { showCluster } from './cluster.ts'
@@ -15,8 +15,7 @@ const sourcesOf = (world: World, cluster: ClusterRow, { pending }: About): reado
   world.waiting.get(cluster.name),
   world.runs.get(cluster.name),
   world.networkChecks.get(cluster.name),
-  world.unable.get(aloneKey('catch-up', cluster.name)),
-  world.unable.get(aloneKey('renewal', cluster.name)),
+  ...POLICY_TASKS.map((task) => policyFailure(world, task, cluster.name)),
   ...Object.keys(cluster.settled.lost ?? {}).flatMap((id) => [
     world.hosts.get(id as HostId),
     world.live.get(id as HostId),
@@ -28,7 +27,6 @@ const sourcesOf = (world: World, cluster: ClusterRow, { pending }: About): reado
       world.live.get(id),
       world.firings.get(id),
       world.copyRefusals.get(id),
-      world.repairs.get(id),
       world.goneAt.get(id),
       world.freeSpace.get(id),
     ]

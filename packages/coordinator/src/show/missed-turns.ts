@@ -2,7 +2,7 @@ import { type Finding, say } from '@drover/protocol'
 import { leftBy } from '../core/run/run.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow } from '../store/hosts.ts'
-import { aloneKey } from '../world/unable.ts'
+import { policyFailure } from '../world/tasks.ts'
 import { ownOf } from '../world/view.ts'
 import type { World } from '../world/world.ts'
 
@@ -17,12 +17,12 @@ export const missedBy = ({ runs, hosts }: World, cluster: string): readonly Host
  * get what it missed.
  */
 export const findMissedTurns = (world: World, { name, spec }: ClusterRow): readonly Finding[] => {
-  const blocked = world.unable.get(aloneKey('catch-up', name))
+  const blocked = policyFailure(world, 'catch-up', name)
   return missedBy(world, name).map((host): Finding => {
     if (blocked !== undefined && world.live.get(host.id)?.online === true)
       return {
         level: 'asks',
-        said: say('finding.catch-up-blocked', { host: host.name, cluster: name, why: blocked.why }),
+        said: say('finding.catch-up-blocked', { host: host.name, cluster: name, why: blocked }),
         on: [host.id],
       }
     const { k3s, binary } = ownOf(host).own

@@ -17,7 +17,7 @@ const PATCHES: { readonly [N in keyof Rows]: (world: OpenWorld, row: Rows[N]) =>
   secrets: stored,
   fences: stored,
   apiTokens: stored,
-  hosts: ({ hosts, live, firings, unstored, goneAt, freeSpace, repairs, known }, host) => {
+  hosts: ({ hosts, live, firings, unstored, goneAt, freeSpace, known }, host) => {
     if (host.state !== 'revoked') return void hosts.set(host.id, host)
     hosts.delete(host.id)
     live.delete(host.id)
@@ -25,7 +25,6 @@ const PATCHES: { readonly [N in keyof Rows]: (world: OpenWorld, row: Rows[N]) =>
     unstored.delete(host.id)
     goneAt.delete(host.id)
     freeSpace.delete(host.id)
-    repairs.delete(host.id)
     known.hosts.delete(host.id)
   },
   clusters: ({ clusters }, cluster) => void clusters.set(cluster.name, cluster),
@@ -50,8 +49,9 @@ const PATCHES: { readonly [N in keyof Rows]: (world: OpenWorld, row: Rows[N]) =>
   waits: ({ waiting }, { cluster, since }) => void waiting.set(cluster, since),
   copies: ({ copies }, copy) => void copies.set(copyKey(copy.snapshot.cluster, copy.snapshot.name), copy),
   deletedCopies: ({ copies }, { cluster, name }) => void copies.delete(copyKey(cluster, name)),
-  deletedClusters: ({ clusters, plans, waiting, orders }, name) => {
+  deletedClusters: ({ clusters, plans, waiting, orders, networkChecks }, name) => {
     clusters.delete(name)
+    networkChecks.delete(name)
     plans.delete(name)
     waiting.delete(name)
     for (const [id, order] of orders) if (order.cluster === name && order.endedAt !== null) orders.delete(id)

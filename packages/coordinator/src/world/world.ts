@@ -25,8 +25,8 @@ import type { RequestRow } from '../store/requests.ts'
 import type { RunRow } from '../store/runs.ts'
 import type { FreeSpace } from './free-space.ts'
 import type { Kept } from './kept.ts'
+import type { TaskStatus } from './tasks.ts'
 import type { Trials } from './trial.ts'
-import type { Unable } from './unable.ts'
 
 /** What is known of a host beside what is stored: whether it is connected, since when it is silent, its clock. */
 export type HostLive = {
@@ -86,10 +86,8 @@ export type World = {
   readonly goneAt: Map<HostId, readonly Time[]>
   /** What the disks of hosts had left on the last days. */
   readonly freeSpace: Map<HostId, readonly FreeSpace[]>
-  /** Servers that are gone and that no policy could replace: why not, and when that was tried last and first. */
-  readonly repairs: Map<HostId, { readonly why: string; readonly at: Time; readonly since: Time }>
-  /** What Drover can't do by itself; see `unable.ts`. */
-  readonly unable: Map<string, Unable>
+  /** The background tasks, by name. */
+  readonly tasks: Map<string, TaskStatus>
   /** Hosts whose newest word is only here yet; see `store-told.ts`. */
   readonly unstored: Set<HostId>
   /** Whether the disk refused the last change. */
@@ -151,8 +149,7 @@ export const emptyWorld = (): OpenWorld => ({
   copyRefusals: new Map(),
   goneAt: new Map(),
   freeSpace: new Map(),
-  repairs: new Map(),
-  unable: new Map(),
+  tasks: new Map(),
   unstored: new Set(),
   disk: { isFull: false },
   plans: new Map(),

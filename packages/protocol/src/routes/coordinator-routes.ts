@@ -33,6 +33,13 @@ export const COORDINATOR_ROUTES = {
     summary:
       'List what the coordinator itself needs before long: API tokens and its certificate, if they end',
   },
+  'task.list': {
+    method: 'GET',
+    path: '/api/v1/tasks',
+    right: 'read',
+    about: 'site',
+    summary: "List the coordinator's background tasks, with their last run and last error",
+  },
   'succession.read': {
     method: 'GET',
     path: '/succession',

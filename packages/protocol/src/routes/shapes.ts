@@ -37,6 +37,7 @@ import {
 } from '../resources/component-logs.ts'
 import { EtcdShownSchema } from '../resources/etcd-shown.ts'
 import { EventQuerySchema, HealthSchema } from '../resources/event.ts'
+import { TaskShownSchema } from '../resources/task.ts'
 import { FiringShownSchema } from '../resources/firing.ts'
 import { FindingSchema, ForecastSchema, RemediesQuerySchema } from '../resources/forecast.ts'
 import { HostChecksQuerySchema, HostChecksSchema } from '../resources/host-checks.ts'
@@ -189,6 +190,7 @@ export const SHAPES = {
   'firing.list': { query: ListQuerySchema, answer: z.array(FiringShownSchema) },
   'certificate.list': { query: ListQuerySchema, answer: z.array(CertificatesShownSchema) },
   'version.list': { query: ListQuerySchema, answer: z.array(VersionShownSchema) },
+  'task.list': { query: ListQuerySchema, answer: z.array(TaskShownSchema) },
   'finding.list': { query: ListQuerySchema, answer: z.array(FindingSchema) },
   'event.follow': { query: EventQuerySchema },
   'succession.read': { answer: SuccessionSchema },

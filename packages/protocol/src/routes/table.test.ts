@@ -70,6 +70,7 @@ it('has these routes, with their right, their status and their budget: old clien
       "POST /api/v1/access/own/rotation read 201 general",
       "DELETE /api/v1/access/own read 200 general",
       "GET /api/v1/findings read 200 general",
+      "GET /api/v1/tasks read 200 general",
       "GET /succession public 200 general",
       "GET /api/v1/live read 200 general",
       "GET /api/v1/live/changes read 200 general",

@@ -243,6 +243,8 @@ export const NEXT_STEPS: Readonly<Record<FindingCode, string>> = {
     'create the next one with drover token create --name {name} --role {role} --cluster {cluster}',
   'finding.admin-token-ends':
     'on the coordinator, create the next one with sudo drover-coordinator recover --owner {name}',
+  'finding.task-failing':
+    'fix the cause, and Drover retries within ten minutes; drover get tasks shows the last error',
   'finding.own-certificate-ends':
     'on the coordinator, run sudo drover-coordinator rotate tls and restart the service',
   'finding.flapping':

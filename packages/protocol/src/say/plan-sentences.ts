@@ -149,6 +149,7 @@ export const PLAN_SENTENCES = {
   'finding.cluster-token-ends':
     'API token {id} of {name} (role {role}, for cluster {cluster}) ends on {date}',
   'finding.admin-token-ends': 'API token {id} of {name}, an admin, ends on {date}',
+  'finding.task-failing': 'the background task {id} keeps failing: {message}',
   'finding.own-certificate-ends':
     "the coordinator's own certificate ends on {date}; hosts and drover don't look at that date, but other programs do",
   'finding.flapping':

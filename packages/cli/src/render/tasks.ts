@@ -1,0 +1,22 @@
+import type { TaskShown } from '@drover/protocol'
+import { span } from '@drover/protocol/say'
+import type { Listing } from './output.ts'
+
+const lastError = ({ lastError: error }: TaskShown, now: number): string => {
+  if (error === null) return '-'
+  return `${span(now - error.at)} ago: ${error.cluster === null ? '' : `${error.cluster}: `}${error.message}`
+}
+
+/** Columns of `get tasks`; ages count from `now` (ms). */
+export const taskListing = (now: number): Listing<TaskShown> => ({
+  name: ({ name }) => name,
+  none: 'No background tasks are running.',
+  columns: [
+    ['NAME', ({ name }) => name],
+    ['EVERY', ({ everyMs }) => span(everyMs)],
+    ['STATE', ({ state, failures }) => (state !== 'held' && failures.length > 0 ? 'failing' : state)],
+    ['LAST RUN', ({ lastRun }) => (lastRun === null ? 'not yet' : `${span(now - lastRun.at)} ago`)],
+    ['LAST ERROR', (task) => lastError(task, now)],
+  ],
+  wide: [['DOES', ({ summary }) => summary]],
+})

@@ -1,0 +1,130 @@
+import { DroverError } from '@drover/protocol'
+import { call } from '@drover/test/kit/coordinator/call.ts'
+import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
+import { afterEach, describe, expect, it, vi } from 'vitest'
+import { patchWorld } from '../world/patch-world.ts'
+import { wakeTask } from '../world/tasks.ts'
+import { runTask, startTasks } from './runner.ts'
+import type { Task } from './task.ts'
+
+const world = useSite()
+afterEach(() => vi.useRealTimers())
+
+const get = (path: string) => call(world.coordinator, `GET ${path}`, { token: world.admin })
+const ABOUT = { name: 'example', summary: 'An example', everyMs: 3_600_000 }
+
+describe('a task that runs per cluster', () => {
+  /** Two clusters, and a task that fails for the first as long as `state.isBroken`. */
+  const twoClusters = async () => {
+    await world.begin()
+    const { context } = world.coordinator
+    const copies = [...context.world.clusters.values()].map((cluster) => ({ ...cluster, name: 'lab' }))
+    patchWorld(context.world, { clusters: copies })
+    const state = { isBroken: true, isDue: true, ran: [] as string[] }
+    const task: Task = {
+      ...ABOUT,
+      isDue: () => state.isDue,
+      perCluster: async (_context, { name }) => {
+        state.ran.push(name)
+        if (name === 'home' && state.isBroken) throw new DroverError('resource.conflict', 'no room')
+      },
+    }
+    return { state, run: () => runTask(context, task) }
+  }
+
+  it('goes on to the other clusters when one fails, and backs off for that one alone', async () => {
+    const { state, run } = await twoClusters()
+    await run()
+    await run()
+    expect(state.ran).toEqual(['home', 'lab', 'lab'])
+  })
+
+  it('doubles the delay up to ten minutes, and logs the same error once', async () => {
+    const { state, run } = await twoClusters()
+    const triedAt = []
+    for (let second = 0; second <= 2_400; second += 15) {
+      state.ran.length = 0
+      await run()
+      if (state.ran.includes('home')) triedAt.push(second)
+      world.coordinator.clock.advance(15_000)
+    }
+    expect(triedAt).toEqual([0, 15, 30, 60, 120, 240, 480, 960, 1_560, 2_160])
+    expect(world.coordinator.lines.filter(({ sentence }) => sentence.includes('no room'))).toHaveLength(1)
+  })
+
+  it('forgets the failure as soon as the work is no longer due', async () => {
+    const { state, run } = await twoClusters()
+    await run()
+    state.isDue = false
+    await run()
+    expect((await get('/api/v1/tasks')).json).toMatchObject([{ failures: [] }])
+  })
+
+  it('shows its last run and error in the API, the metrics and, if it lasts, the findings', async () => {
+    const { state, run } = await twoClusters()
+    const { clock } = world.coordinator
+    const since = clock.now()
+    await run()
+    expect((await get('/api/v1/findings')).text).not.toContain('finding.task-failing')
+    clock.advance(300_000)
+    await run()
+    const lastError = { at: clock.now(), cluster: 'home', message: 'no room' }
+    expect((await get('/api/v1/tasks')).json).toMatchObject([
+      { ...ABOUT, lastRun: { at: clock.now() }, lastError, failures: [{ cluster: 'home', since, count: 2 }] },
+    ])
+    expect((await get('/api/v1/findings')).text).toContain('"message":"home: no room"')
+    expect((await get('/metrics')).text).toContain('drover_task_failing{task="example"} 1')
+
+    state.isBroken = false
+    clock.advance(300_000)
+    await run()
+    expect((await get('/api/v1/tasks')).json).toMatchObject([{ lastError, failures: [] }])
+    expect((await get('/metrics')).text).toContain('drover_task_failing{task="example"} 0')
+  })
+})
+
+describe('the schedule', () => {
+  const start = (...tasks: Task[]) => {
+    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
+    return startTasks(world.coordinator.context, tasks)
+  }
+  const pass = async (ms: number) => {
+    await expect.poll(() => world.coordinator.context.world.tasks.get('example')?.state).toBe('idle')
+    world.coordinator.clock.advance(ms)
+    vi.advanceTimersByTime(1_000)
+  }
+
+  it('runs a task after each period and when it is woken, and retries a failure before the period ends', async () => {
+    const run = vi.fn<() => Promise<void>>().mockRejectedValueOnce(new Error('busy')).mockResolvedValue()
+    const stop = start({ ...ABOUT, run })
+    const counts = []
+    for (const ms of [3_599_000, 1_000, 14_000, 1_000, 60_000]) {
+      await pass(ms)
+      counts.push(run.mock.calls.length)
+    }
+    expect(counts).toEqual([0, 1, 1, 2, 2])
+    wakeTask(world.coordinator.context.world, 'example')
+    await pass(0)
+    expect(run).toHaveBeenCalledTimes(3)
+    await stop()
+  })
+
+  it("neither overlaps a slow task nor lets it delay another, and aborts it when it's stopped", async () => {
+    const slow = vi.fn(
+      (_context: unknown, signal: AbortSignal) =>
+        new Promise((resolve) => signal.addEventListener('abort', resolve)),
+    )
+    const quick = vi.fn(async () => undefined)
+    const stop = start(
+      { ...ABOUT, name: 'slow', atStart: true, run: slow },
+      { ...ABOUT, atStart: true, run: quick },
+    )
+    await pass(3_600_000)
+    expect([slow.mock.calls.length, quick.mock.calls.length]).toEqual([1, 2])
+    await stop()
+    expect(world.coordinator.context.world.tasks.get('slow')).toMatchObject({
+      state: 'idle',
+      lastError: null,
+    })
+  })
+})

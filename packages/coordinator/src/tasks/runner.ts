@@ -1,0 +1,125 @@
+import { setImmediate } from 'node:timers/promises'
+import type { Context } from '../context.ts'
+import type { TaskFailure, TaskStatus } from '../world/tasks.ts'
+import type { Task } from './task.ts'
+
+const TICK_MS = 1_000
+/** Each delay is as long as the task has been failing, within these bounds: it doubles. */
+const BACKOFF = { minMs: 15_000, maxMs: 600_000 } as const
+
+/** A task's work for one cluster, or for the coordinator (cluster: null). */
+type Job = {
+  readonly cluster: string | null
+  readonly isDue: () => boolean
+  readonly run: (signal: AbortSignal) => Promise<unknown>
+}
+
+const statusOf = ({ world, now }: Context, { name, summary, everyMs, atStart }: Task): TaskStatus => {
+  const status = world.tasks.get(name) ?? {
+    summary,
+    everyMs,
+    state: 'idle',
+    nextRunAt: now() + (atStart === true ? 0 : everyMs),
+    lastRun: null,
+    lastError: null,
+    failures: new Map(),
+  }
+  world.tasks.set(name, status)
+  return status
+}
+
+/** Each cluster is read when its job comes up, since earlier jobs may have taken long. */
+const jobsOf = function* (context: Context, task: Task): Generator<Job> {
+  if ('run' in task) yield { cluster: null, isDue: () => true, run: (signal) => task.run(context, signal) }
+  else
+    for (const cluster of context.world.clusters.values())
+      yield {
+        cluster: cluster.name,
+        isDue: () => task.isDue?.(context, cluster) ?? true,
+        run: (signal) => task.perCluster(context, cluster, signal),
+      }
+}
+
+const nextFailure = (before: TaskFailure | undefined, message: string, now: number): TaskFailure => {
+  const since = before?.since ?? now
+  const delay = Math.min(BACKOFF.maxMs, Math.max(BACKOFF.minMs, now - since))
+  return { message, since, count: (before?.count ?? 0) + 1, retryAt: now + delay }
+}
+
+type RunOptions = { readonly signal?: AbortSignal; readonly retriesOnly?: boolean }
+type Pass = { readonly task: Task; readonly signal: AbortSignal }
+
+const runJob = async (context: Context, { task, signal }: Pass, job: Job): Promise<void> => {
+  const status = statusOf(context, task)
+  const { cluster } = job
+  const before = status.failures.get(cluster)
+  try {
+    if (job.isDue()) {
+      if (before !== undefined && context.now() < before.retryAt) return
+      await job.run(signal)
+      await setImmediate() // requests are served between two clusters
+    }
+    status.failures.delete(cluster)
+  } catch (error) {
+    if (signal.aborted) return
+    const message = error instanceof Error ? error.message : String(error)
+    status.failures.set(cluster, nextFailure(before, message, context.now()))
+    status.lastError = { at: context.now(), cluster, message }
+    if (message !== before?.message)
+      context.log.warn(
+        { error, ...(cluster === null ? {} : { cluster }) },
+        `background task ${task.name} failed and will be retried: ${message}`,
+      )
+  }
+}
+
+/**
+ * Runs a task once, for every cluster that isn't in backoff, and records the result. It never throws: one
+ * cluster's failure doesn't keep the task from the others. `retriesOnly` leaves out what hasn't failed.
+ */
+export const runTask = async (
+  context: Context,
+  task: Task,
+  { signal = new AbortController().signal, retriesOnly = false }: RunOptions = {},
+): Promise<void> => {
+  const status = statusOf(context, task)
+  const at = context.now()
+  if (!retriesOnly) status.nextRunAt = at + task.everyMs
+  for (const name of status.failures.keys())
+    if (name !== null && !context.world.clusters.has(name)) status.failures.delete(name)
+  status.state = 'running'
+  for (const job of jobsOf(context, task))
+    if (!signal.aborted && (!retriesOnly || status.failures.has(job.cluster)))
+      await runJob(context, { task, signal }, job)
+  status.state = 'idle'
+  status.lastRun = { at, durationMs: context.now() - at }
+}
+
+/**
+ * Runs each task at its period, and earlier where a retry is due; a task never overlaps itself. Returns how
+ * to stop, which resolves when no task is running.
+ */
+export const startTasks = (context: Context, tasks: readonly Task[]): (() => Promise<void>) => {
+  const end = new AbortController()
+  const running = new Map<Task, Promise<unknown>>()
+  const tick = (): void => {
+    const now = context.now()
+    for (const task of tasks.filter((one) => !running.has(one))) {
+      const { nextRunAt, failures } = statusOf(context, task)
+      const retriesOnly = now < nextRunAt
+      if (retriesOnly && [...failures.values()].every(({ retryAt }) => now < retryAt)) continue
+      const run = runTask(context, task, { signal: end.signal, retriesOnly })
+      running.set(
+        task,
+        run.finally(() => running.delete(task)),
+      )
+    }
+  }
+  const timer = setInterval(tick, TICK_MS).unref()
+  tick()
+  return async () => {
+    clearInterval(timer)
+    end.abort()
+    await Promise.all(running.values())
+  }
+}

@@ -1,0 +1,25 @@
+import type { Context } from '../context.ts'
+import type { ClusterRow } from '../store/clusters.ts'
+
+type ForCoordinator = { readonly run: (context: Context, signal: AbortSignal) => Promise<unknown> }
+
+type ForEachCluster = {
+  /** A cheap check. Where it is false, the cluster is skipped and its failure and backoff are cleared. */
+  readonly isDue?: (context: Context, cluster: ClusterRow) => boolean
+  readonly perCluster: (context: Context, cluster: ClusterRow, signal: AbortSignal) => Promise<unknown>
+}
+
+/**
+ * Periodic work of the coordinator. It runs outside the global lock (`context.turn`), and takes that only to
+ * commit. It reports a failure by throwing, and the signal is aborted when the coordinator stops.
+ */
+export type Task = (ForCoordinator | ForEachCluster) & {
+  /** Shown in the API and used as a metric label, so it doesn't change. */
+  readonly name: string
+  readonly summary: string
+  readonly everyMs: number
+  /** The first run is at start-up instead of after one period. */
+  readonly atStart?: true
+  /** It acts on what the database says, so it doesn't run while a restored database is unconfirmed. */
+  readonly heldAfterRestore?: true
+}

@@ -1,0 +1,40 @@
+import type { Time } from '@drover/protocol'
+
+/** Consecutive failures of a background task, for one cluster or for the coordinator. */
+export type TaskFailure = {
+  readonly message: string
+  readonly since: Time
+  readonly count: number
+  readonly retryAt: Time
+}
+
+/** What the task runner knows about one background task. It is not stored, and starts empty. */
+export type TaskStatus = {
+  readonly summary: string
+  readonly everyMs: number
+  state: 'idle' | 'running' | 'held'
+  nextRunAt: Time
+  lastRun: { readonly at: Time; readonly durationMs: number } | null
+  /** Stays after the task has recovered. */
+  lastError: { readonly at: Time; readonly cluster: string | null; readonly message: string } | null
+  /** By cluster name; null for a task that doesn't run per cluster. */
+  readonly failures: Map<string | null, TaskFailure>
+}
+
+type WithTasks = { readonly tasks: ReadonlyMap<string, TaskStatus> }
+
+/** The tasks that approve plans on their own. Their failures are shown as findings of the cluster. */
+export const POLICY_TASKS = ['repair', 'catch-up', 'renew-certificates'] as const
+
+/** See {@link POLICY_TASKS}. */
+export type PolicyTask = (typeof POLICY_TASKS)[number]
+
+/** Why a policy can't act on a cluster at present, if it can't. */
+export const policyFailure = ({ tasks }: WithTasks, task: PolicyTask, cluster: string): string | undefined =>
+  tasks.get(task)?.failures.get(cluster)?.message
+
+/** Runs a task within a second instead of at the end of its period. Clusters in backoff still wait. */
+export const wakeTask = ({ tasks }: WithTasks, name: string): void => {
+  const status = tasks.get(name)
+  if (status !== undefined) status.nextRunAt = 0
+}
