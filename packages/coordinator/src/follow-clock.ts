@@ -13,7 +13,7 @@ type Looked = Pick<Context, 'now' | 'wallTime' | 'world'>
  */
 const isDue = ({ now, wallTime, world }: Looked): boolean =>
   Math.abs(wallTime() - now()) > APART_MS &&
-  [...world.orders.values()].every(({ endedAt }) => endedAt !== null) &&
+  [...world.orders.values()].every(({ endedAt, state }) => endedAt !== null || state.kind === 'abandoned') &&
   [...world.runs.values()].every(({ endedAt, state }) => endedAt !== null || state.kind === 'asking')
 
 /** What there is to follow the clock with: `begin` starts a coordinator. */

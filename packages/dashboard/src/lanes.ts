@@ -1,5 +1,5 @@
 import type { RunShown } from '@drover/protocol'
-import { byName, render } from '@drover/protocol/say'
+import { isUnsuccessful, byName, render } from '@drover/protocol/say'
 
 /** A step on a lane, from and to a moment. */
 export type Bar = {
@@ -40,7 +40,7 @@ export const lanes = ({ orders, waits }: Pick<RunShown, 'orders' | 'waits'>, now
         label: kind.replace('k3s.', '').replace('.', '. ').split('.'),
         from: createdAt,
         to: endedAt ?? Math.max(now, createdAt),
-        is: endedAt === null ? 'now' : state === 'failed' || state === 'refused' ? 'failed' : 'done',
+        is: isUnsuccessful({ state }) ? 'failed' : endedAt === null ? 'now' : 'done',
       })),
     }))
     .map((lane) => withWait(lane, waits, now))

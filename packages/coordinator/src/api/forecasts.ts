@@ -8,6 +8,7 @@ import { showRun } from '../show/run.ts'
 import { showPlannedSpec } from '../show/spec-text.ts'
 import { type ForecastRow, readForecast, readForecastIds, readRunOfForecast } from '../store/forecasts.ts'
 import { clusterOf } from '../world/world.ts'
+import { requireApprovalRole } from './approval-role.ts'
 import type { Handlers } from './types.ts'
 
 const MOST = 100
@@ -44,8 +45,7 @@ export const forecasts: Handlers<'forecast'> = {
   'forecast.approve': async (context, { params, body, principal }) => {
     const row = await found(context, params.id)
     const content = readContent(row)
-    if (content.requests.length > 0 && principal.role !== 'admin')
-      throw new DroverError('auth.forbidden', 'only the role admin can delete a cluster')
+    await requireApprovalRole(context, content, principal.role)
     if (principal.cluster !== null) refuseFreeHosts(context, content)
     return showRun(context, await approve(context, { row, hash: body.hash, by: principal.name }))
   },

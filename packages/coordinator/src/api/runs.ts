@@ -1,9 +1,12 @@
-import { DroverError } from '@drover/protocol'
+import { type ApiRole, DroverError } from '@drover/protocol'
 import type { Context } from '../context.ts'
+import { readContent } from '../loop/make-forecast.ts'
 import { takeTestimony } from '../loop/take-testimony.ts'
 import { cancelRun, pauseRun, resumeRun, retryRun } from '../loop/steer.ts'
 import { showRun, showRuns } from '../show/run.ts'
+import { readForecast } from '../store/forecasts.ts'
 import { readRun, readRuns, type RunRow } from '../store/runs.ts'
+import { requireApprovalRole } from './approval-role.ts'
 import type { Handlers } from './types.ts'
 
 /** Runs: list, one, cancel, pause, resume, retry, and what the drover command dialled for one. */
@@ -27,8 +30,8 @@ export const runs: Handlers<'run'> = {
   'run.pause': async (context, { params, principal }) =>
     showRun(context, await pauseRun(context, await found(context, params.id), principal.name)),
 
-  'run.resume': async (context, { params }) =>
-    showRun(context, await resumeRun(context, await found(context, params.id))),
+  'run.resume': async (context, { params, principal }) =>
+    showRun(context, await resumeRun(context, await foundToContinue(context, params.id, principal.role))),
 
   'run.dialled': async (context, { params, body }) => {
     const run = await found(context, params.id)
@@ -36,12 +39,23 @@ export const runs: Handlers<'run'> = {
     return showRun(context, run)
   },
 
-  'run.retry': async (context, { params, query: { forceDrain = null } }) =>
-    showRun(context, await retryRun(context, await found(context, params.id), forceDrain)),
+  'run.retry': async (context, { params, principal, query: { forceDrain = null } }) => {
+    const run = await foundToContinue(context, params.id, principal.role)
+    return showRun(context, await retryRun(context, run, forceDrain))
+  },
 }
 
 const found = async (context: Context, id: string): Promise<RunRow> => {
   const row = await readRun(context.db, id)
   if (row === null) throw new DroverError('resource.unknown', `there is no run ${id}`)
   return row
+}
+
+/** Continuing a run carries out its plan, so it needs the role that the approval needed. */
+const foundToContinue = async (context: Context, id: string, role: ApiRole): Promise<RunRow> => {
+  const run = await found(context, id)
+  const plan = await readForecast(context.db, run.forecast)
+  if (plan === null) throw new DroverError('run.not-open', `the plan of run ${id} is no longer stored`)
+  await requireApprovalRole(context, readContent(plan), role)
+  return run
 }

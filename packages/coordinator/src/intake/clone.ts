@@ -1,5 +1,5 @@
 import { DroverError, type HostId, say, type Time } from '@drover/protocol'
-import { commit } from '../commit.ts'
+import { commit, commitTold } from '../commit.ts'
 import type { Context } from '../context.ts'
 import { resend } from '../loop/dispatch.ts'
 import type { HostRow } from '../store/hosts.ts'
@@ -32,9 +32,9 @@ export const noteBoot = async (context: Context, host: HostRow, boot: string): P
     at: context.now(),
   }
   const settings = [{ key: keyOf(host.id), value: boots }]
-  if (!seen.includes(boot) || isCloned(host)) return commit(context, { settings })
+  if (!seen.includes(boot) || isCloned(host)) return commitTold(context, { settings })
   const said = say('host.clone', { host: host.name })
-  await commit(context, {
+  await commitTold(context, {
     settings,
     hosts: [{ ...host, findings: [...host.findings, said] }],
     events: [{ at: context.now(), host: host.name, said }],

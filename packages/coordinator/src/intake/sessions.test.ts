@@ -1,9 +1,11 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { call, type TestAnswer } from '@drover/test/kit/coordinator/call.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
+import { orderCopy, snapshotOf } from '@drover/test/kit/coordinator/copy-order.ts'
 import { enrolSite, type Site } from '@drover/test/kit/coordinator/drive.ts'
-import { factsOf } from '@drover/test/kit/coordinator/scripted-host.ts'
+import { cutHost, factsOf, newOrders } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { commit } from '../commit.ts'
+import { endOrders } from '../loop/end-orders.ts'
 
 const world = {} as { coordinator: TestCoordinator; site: Site; admin: string }
 const ask = (line: `${'GET' | 'POST' | 'DELETE'} ${string}`): Promise<TestAnswer> =>
@@ -18,6 +20,23 @@ beforeEach(async () => {
 afterEach(async () => {
   vi.useRealTimers()
   await world.coordinator.remove()
+})
+
+it('sends a host its orders once there is room again, if it rebooted while the disk was full', async () => {
+  const { coordinator } = world
+  const [host] = world.site.hosts
+  await cutHost(coordinator, host)
+  const { id } = await orderCopy(coordinator, host, snapshotOf(new Uint8Array(1)))
+  const full = Object.assign(new Error('database or disk is full'), { code: 'SQLITE_FULL' })
+  const transaction = vi.spyOn(coordinator.context.db, 'transaction').mockImplementation(() => {
+    throw full
+  })
+  coordinator.events.onOpen?.(coordinator.hub.connect(host.id, { bootId: 'another-boot' }))
+  await turn()
+  expect(newOrders(coordinator, host)).toEqual([])
+  transaction.mockRestore()
+  await endOrders(coordinator.context)
+  expect(newOrders(coordinator, host)).toMatchObject([{ id }])
 })
 
 describe('a session that opens late', () => {

@@ -7,6 +7,7 @@ import { noteEpoch } from '../enrol/note-epoch.ts'
 import type { HubEvents, HubSession } from '../hub/index.ts'
 import { bootOf, resend } from '../loop/dispatch.ts'
 import type { HostRow } from '../store/hosts.ts'
+import { isDiskFault } from '../store/is-disk-fault.ts'
 import { noteGone } from '../world/flapping.ts'
 import { clusterOf } from '../world/world.ts'
 import { noteBoot } from './clone.ts'
@@ -50,7 +51,10 @@ const opened = async (context: Context, session: HubSession): Promise<void> => {
     boot,
   })
   // Orders that wait go out before the host counts as connected, so that newer ones never overtake them.
-  await resend(context, id)
+  // On a full disk, queued ones stay queued, and `endOrders` sends them once there is room.
+  await resend(context, id).catch((error: unknown) => {
+    if (!isDiskFault(error)) throw error
+  })
   context.world.live.set(id, {
     online: true,
     onlineAt: now,

@@ -50,6 +50,7 @@ const ended = async (context: Context, order: OrderRow): Promise<void> => {
     requests: [again, answered].filter((request) => request !== null),
     events: [{ at: context.now(), cluster: order.cluster, host, run: order.run, said }],
   })
+  if (order.run !== null) context.world.known.steps.delete(order.run) // the result may be a late one
   if (isCopyOrder(order)) noteCopyEnd(context.world, order)
   context.wake(order.cluster)
 }

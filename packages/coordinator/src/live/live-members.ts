@@ -26,7 +26,7 @@ const isWorkedOn = ({ world, row }: Seen): boolean => {
 export const stepsAtWork = ({ orders }: World): ReadonlyMap<HostId, Said> =>
   new Map(
     [...orders.values()]
-      .filter(({ endedAt }) => endedAt === null)
+      .filter(({ endedAt, state }) => endedAt === null && state.kind !== 'abandoned')
       .map(({ host, kind, actionKey }) => [
         host,
         describe(kind, JSON.parse(actionKey.slice(actionKey.indexOf('#') + 1))),

@@ -119,7 +119,7 @@ const keep = (context: Context, order: OrderRow, code: 'order.sent' | 'order.ove
  * one.
  */
 const overtakenBy = ({ world }: Context, order: OrderRow): OrderRow | undefined =>
-  order.class !== 'membership' || isBegun(order.state)
+  order.class !== 'membership' || isBegun(order.state) || order.state.kind === 'abandoned'
     ? undefined
     : [...world.orders.values()].find(
         (other) =>

@@ -12,6 +12,7 @@ import type { Context } from '../context.ts'
 import { stepOf } from '../core/planner/actions/step-of.ts'
 import { withLostHosts } from '../core/planner/servers/lost-hosts.ts'
 import { settledWithoutRemoved } from '../core/planner/servers/without-removed-hosts.ts'
+import { orderLifetime } from '../core/run/order-deadline.ts'
 import { newId } from '../new-id.ts'
 import type { HostRow } from '../store/hosts.ts'
 import type { OrderRow } from '../store/orders.ts'
@@ -23,12 +24,6 @@ import { orderParams } from './order-params.ts'
 import { orderSecret } from './order-secret.ts'
 import { textIn } from './text-in.ts'
 
-const LIVES = 86_400_000
-/**
- * What stops a server for a while was decided by who votes now: a host that gets it later refuses it, and the
- * next plan goes by what is so then.
- */
-const LIVES_OF_RESTARTS = 120_000
 /** Agents of 0.1.0 want it in each order, and read it as little as any other. */
 const LIVES_FOR_OLD_AGENTS = 7_200_000
 
@@ -52,7 +47,7 @@ export const newOrder = async (context: Context, cause: OrderCause): Promise<Ord
   if (host === undefined) throw new Error(`there is no host ${action.host}`)
   const now = context.now()
   const id = newId('ord') as OrderId
-  const notAfter = now + (action.class === 'disrupt' ? LIVES_OF_RESTARTS : LIVES)
+  const notAfter = now + orderLifetime(action.class)
   const request = textIn(action.params, 'request')
   const order: Order = {
     id,

@@ -169,6 +169,20 @@ describe('a spec that says after how long a server is replaced', () => {
     expect(servers().filter(({ id }) => isPaced(context, id))).toEqual([])
   })
 
+  it("doesn't replace it where that would continue a run that was cancelled", async () => {
+    await world.approve(await world.forecast(SPEC))
+    await world.until('done')
+    const { json } = await world.approve(
+      await world.forecast(`${SPEC}options: { kubelet-arg: [max-pods=99] }\n`),
+    )
+    await call(world.coordinator, `POST /api/v1/runs/${String(json['id'])}/cancel`, { token: world.admin })
+    await lose(servers()[2])
+    await pass(16)
+    await runTask(world.coordinator.context, REPAIR)
+    expect(begun()).toBe('admin-person')
+    expect((await saidNow()).at(-1)).toContain('which was cancelled')
+  })
+
   it('has none replaced that comes and goes, until it has been away for an hour', async () => {
     await world.approve(await world.forecast(SPEC))
     await world.until('done')

@@ -52,9 +52,13 @@ const goneFrom = (context: Context, cluster: ClusterRow): Gone | null => {
   return gone < msOf(policy.after) ? null : { host, minutes: Math.floor(gone / MS.m) }
 }
 
-const replacedLately = ({ world, now }: Context, { name }: ClusterRow): boolean => {
+/** Why the cluster's last run rules out a repair without a person, or null. */
+const againstRepair = ({ world, now }: Context, { name }: ClusterRow): string | null => {
   const run = world.runs.get(name)
-  return run?.approvedBy === POLICY && now() - run.startedAt < PAUSE
+  if (run?.approvedBy === POLICY && now() - run.startedAt < PAUSE)
+    return 'it already replaced one within the last day'
+  // A repair brings the cluster to its spec, which includes whatever that run didn't get to.
+  return run?.state.kind === 'cancelled' ? `that would continue run ${run.id}, which was cancelled` : null
 }
 
 /** Whether a server of the cluster has been unreachable for as long as its spec's `repair` says. */
@@ -73,8 +77,6 @@ export const repairCluster = async (context: Context, cluster: ClusterRow): Prom
     begun: say('repair.begun', { ...about, cluster: cluster.name }),
     blocked: (why) => say('repair.blocked', { ...about, why }),
     plan: async () =>
-      replacedLately(context, cluster)
-        ? 'it already replaced one within the last day'
-        : replaceHost(context, gone.host, { by: POLICY, unasked: true }),
+      againstRepair(context, cluster) ?? replaceHost(context, gone.host, { by: POLICY, unasked: true }),
   })
 }

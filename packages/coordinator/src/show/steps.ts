@@ -1,6 +1,7 @@
 import { setImmediate } from 'node:timers/promises'
 import { ERRORS, type OrderShown, type RunShown } from '@drover/protocol'
 import type { Context } from '../context.ts'
+import { ABANDON_REASONS } from '../core/run/order.ts'
 import { isOver } from '../core/run/run.ts'
 import { type OrderSeen, readOrdersOfRuns } from '../store/orders.ts'
 import type { RunRow } from '../store/runs.ts'
@@ -45,6 +46,12 @@ const remember = (known: Map<string, Steps>, id: string, steps: Steps): void => 
   known.set(id, steps)
 }
 
+const detailOf = ({ state, endedAt }: OrderSeen): string => {
+  if (state.kind === 'abandoned')
+    return `abandoned: ${ABANDON_REASONS[state.reason]}${endedAt === null ? '; it may still be running there' : ''}`
+  return 'detail' in state ? state.detail : 'message' in state ? state.message : ''
+}
+
 const showOrder = (world: World, order: OrderSeen): OrderShown => {
   const { state } = order
   const code = state.kind === 'failed' || state.kind === 'refused' ? state.code : null
@@ -55,7 +62,7 @@ const showOrder = (world: World, order: OrderSeen): OrderShown => {
     does: plainSaid(describe(order.kind, paramsOf(order))),
     attempt: order.attempt,
     state: state.kind,
-    detail: 'detail' in state ? state.detail : 'message' in state ? state.message : '',
+    detail: detailOf(order),
     code,
     remedy: code === null ? null : ERRORS[code].remedy,
     evidence: state.kind === 'failed' ? state.evidence : '',

@@ -5,6 +5,7 @@ import { createHeadTeller } from '../intake/audit-witnesses.ts'
 import { type Backup, backUpHourly } from '../keep-backups.ts'
 import { pruneHistory } from '../keep-history.ts'
 import { checkNetworkUntil, isCheckDue } from '../keep-network-checked.ts'
+import { endOrders } from '../loop/end-orders.ts'
 import { notify } from '../notify/keep-notifying.ts'
 import { flushHostReports } from '../store-told.ts'
 import { POLICIES } from './policies.ts'
@@ -15,6 +16,13 @@ const [SECOND, MINUTE, HOUR] = [1_000, 60_000, 3_600_000]
 /** Every background task of a coordinator. */
 export const createTasks = (context: Context, backup: Backup): readonly Task[] => [
   ...POLICIES,
+  {
+    name: 'end-orders',
+    summary: 'Abandons steps whose host is gone or whose deadline has passed',
+    everyMs: 5 * SECOND,
+    atStart: true,
+    run: endOrders,
+  },
   {
     name: 'flush-host-reports',
     summary: 'Writes the latest reports of hosts to the database',

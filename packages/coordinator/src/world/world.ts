@@ -214,14 +214,16 @@ export const hostByName = (world: World, name: string): HostRow | null => {
 export const isCopyOrder = ({ kind }: Pick<OrderRow, 'kind'>): boolean => kind === 'snapshot.copy'
 
 /**
- * Orders of a cluster as the planner takes them: an ended one counts until its host has newer facts. A host
- * that was removed has none to wait for.
+ * Orders of a cluster as the planner takes them: an ended one counts until its host has newer facts, and an
+ * abandoned one only while it may still be running.
  */
 export const openOrders = (world: World, cluster: string): OpenOrder[] =>
   [...world.orders.values()]
     .filter((order) => order.cluster === cluster && world.hosts.has(order.host) && !isCopyOrder(order))
     .filter(
-      (order) => order.endedAt === null || order.endedAt >= (world.hosts.get(order.host)?.facts?.seenAt ?? 0),
+      ({ endedAt, state, host }) =>
+        endedAt === null ||
+        (state.kind !== 'abandoned' && endedAt >= (world.hosts.get(host)?.facts?.seenAt ?? 0)),
     )
     .map((order) => ({
       key: order.actionKey,

@@ -1,4 +1,5 @@
 import {
+  isUnsuccessful,
   canLose,
   count,
   type Mark as Shape,
@@ -58,7 +59,7 @@ const Step = ({
 }
 
 const markOf = ({ orders, done, steps }: StepLine): Shape => {
-  if (orders.some(({ state }) => state === 'failed' || state === 'refused')) return 'lost'
+  if (orders.some(isUnsuccessful)) return 'lost'
   if (orders.some(({ endedAt }) => endedAt === null)) return 'work'
   return done >= steps ? 'done' : 'next'
 }

@@ -1,5 +1,6 @@
 import type { Outline, RunShown } from '@drover/protocol'
 import {
+  isUnsuccessful,
   asSentence,
   canLose,
   count,
@@ -22,8 +23,7 @@ import { moment } from '../words.ts'
 type Props = { readonly run: RunShown; readonly outline: Outline; readonly again: () => void }
 type Told = readonly [Mark, string, ...string[]]
 
-const lastFailed = ({ orders }: RunShown) =>
-  orders.findLast(({ state }) => state === 'failed' || state === 'refused')
+const lastFailed = ({ orders }: RunShown) => orders.findLast(isUnsuccessful)
 
 const whenDone = ({ run, outline }: Props): Told => {
   const { after, cluster } = outline

@@ -21,6 +21,7 @@ const OrderShownSchema = z.strictObject({
     'failed',
     'refused',
     'superseded',
+    'abandoned',
   ]),
   detail: z.string(),
   code: z.string().nullable(),

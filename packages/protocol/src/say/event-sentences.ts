@@ -12,6 +12,7 @@ export const EVENT_SENTENCES = {
   'order.done': '{kind} done on {host} in {seconds} s',
   'order.failed': '{kind} failed on {host}: {message}',
   'order.refused': '{host} refused {kind}: {message}',
+  'order.abandoned': '{kind} on {host} was abandoned: {why}',
   'order.overtaken':
     '{kind} withdrawn before {host} started it: another change of members is in progress, and this one waits its turn',
   'schedule.done': 'on {host}, schedule {schedule} took the snapshot planned for {planned}',

@@ -11,6 +11,10 @@ export type StepState = OrderShown | 'skipped' | null
 /** What has become of each planned step, and orders that are under way although no step foresaw them. */
 export type StepStates = { readonly of: readonly StepState[]; readonly others: readonly OrderShown[] }
 
+/** True for a step that failed, was refused or was abandoned. */
+export const isUnsuccessful = ({ state }: Pick<OrderShown, 'state'>): boolean =>
+  state === 'failed' || state === 'refused' || state === 'abandoned'
+
 type Doing = { readonly kind: string; readonly host: string; readonly does: Said }
 
 const keyOf = ({ kind, host, does }: Doing): string => `${host} ${kind} ${alikeKey(does)}`

@@ -3,6 +3,19 @@ import type { ErrorCode, Json, OrderReport, Time } from '@drover/protocol'
 type Working = 'checking' | 'applying' | 'verifying' | 'undoing'
 type Undone = Extract<OrderReport, { state: 'failed' }>['undone']
 
+/** Why the coordinator stops waiting for an order. */
+export const ABANDON_REASONS = {
+  removed: 'the host was removed',
+  lost: 'the host was declared lost',
+  unreachable: 'the host is unreachable',
+  deadline: 'no result arrived before its deadline',
+} as const
+
+/** See {@link ABANDON_REASONS}. */
+export type AbandonReason = keyof typeof ABANDON_REASONS
+
+type Abandoned = { readonly kind: 'abandoned'; readonly at: Time; readonly reason: AbandonReason }
+
 /** Where an order stands; each state holds only what exists in it. Times are the coordinator's. */
 export type OrderState =
   | { readonly kind: 'queued' }
@@ -26,18 +39,20 @@ export type OrderState =
     }
   | { readonly kind: 'refused'; readonly at: Time; readonly code: ErrorCode; readonly message: string }
   | { readonly kind: 'superseded'; readonly at: Time; readonly by: string }
+  | Abandoned
 
 /** What happens to an order; reports are the agent's own. */
 export type OrderEvent =
   | { readonly kind: 'sent'; readonly at: Time }
   | { readonly kind: 'reported'; readonly at: Time; readonly report: OrderReport }
   | { readonly kind: 'superseded'; readonly at: Time; readonly by: string }
+  | Abandoned
 
-const ENDED: readonly OrderState['kind'][] = ['done', 'failed', 'refused', 'superseded']
+const ENDED: readonly OrderState['kind'][] = ['done', 'failed', 'refused', 'superseded', 'abandoned']
 
 /**
- * True once it is final: the agent repeats its last report until it is acknowledged, and nothing changes by
- * that.
+ * True once the coordinator has stopped waiting for it. The agent repeats its last report until it is
+ * acknowledged, which changes nothing; only an abandoned order still takes its late result.
  */
 export const isEnded = (state: OrderState): boolean => ENDED.includes(state.kind)
 
@@ -68,13 +83,22 @@ const reported = (state: OrderState, at: Time, report: OrderReport): OrderState 
   }
 }
 
+const afterAbandoned = (state: Abandoned, event: OrderEvent): OrderState => {
+  if (event.kind === 'abandoned') return event
+  const late = event.kind === 'reported' ? reported(state, event.at, event.report) : state
+  return isEnded(late) ? late : state
+}
+
 /**
  * An order after an event. Only one that the host has not begun can be superseded; a step that runs ends by
  * itself.
  */
 export const transitionOrder = (state: OrderState, event: OrderEvent): OrderState => {
+  if (state.kind === 'abandoned') return afterAbandoned(state, event)
   if (isEnded(state)) return state
   switch (event.kind) {
+    case 'abandoned':
+      return event
     case 'sent':
       return isBegun(state) ? state : { kind: 'sent', at: event.at }
     case 'reported':

@@ -1,0 +1,38 @@
+import { call } from '@drover/test/kit/coordinator/call.ts'
+import { runState, step } from '@drover/test/kit/coordinator/drive.ts'
+import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
+import { beforeEach, expect, it } from 'vitest'
+
+const world = useSite()
+const tokens = { operator: '' }
+beforeEach(async () => {
+  await world.begin()
+  await world.until('done')
+  await step(world.coordinator, world.site)
+  tokens.operator = await world.coordinator.token('operator')
+})
+const post = (path: string, token: string, body?: object) =>
+  call(world.coordinator, `POST /api/v1/${path}`, { token, ...(body === undefined ? {} : { body }) })
+
+it('lets an operator approve a rotation, and continue it', async () => {
+  const { json } = await post('clusters/home/rotation', tokens.operator, { what: 'certificates' })
+  const run = await post(`forecasts/${String(json['id'])}/approve`, tokens.operator, { hash: json['hash'] })
+  expect(run.status).toBe(201)
+  await post(`runs/${String(run.json['id'])}/pause`, tokens.operator)
+  expect(await post(`runs/${String(run.json['id'])}/resume`, tokens.operator)).toMatchObject({ status: 200 })
+})
+
+it.each([
+  ['cancel', 'retry', 'cancelled'],
+  ['pause', 'resume', 'paused'],
+])('needs an admin where a deletion is continued: %s, then %s', async (stop, goOn, state) => {
+  const plan = await post('clusters/home/deletion', world.admin, { confirm: 'home', without: [] })
+  const run = `runs/${String((await world.approve(plan)).json['id'])}`
+  await post(`${run}/${stop}`, world.admin)
+  expect(await post(`${run}/${goOn}`, tokens.operator)).toMatchObject({
+    status: 403,
+    json: { message: 'only the role admin can delete a cluster' },
+  })
+  expect(runState(world.coordinator)).toBe(state)
+  expect(await post(`${run}/${goOn}`, world.admin)).toMatchObject({ status: 200 })
+})

@@ -1,0 +1,23 @@
+import { type ApiRole, DroverError, type Forecast, hasRight, type RequestKind } from '@drover/protocol'
+import type { Context } from '../context.ts'
+import { readRequest } from '../store/requests.ts'
+
+/** What only an admin may approve, by kind of request. Null: an operator may. */
+const ADMIN_ONLY: Readonly<Record<RequestKind, string | null>> = {
+  'delete-cluster': 'delete a cluster',
+  'delete-snapshot': 'delete a snapshot',
+  restore: 'restore a snapshot',
+  rotate: null,
+  snapshot: null,
+  kubeconfig: null,
+}
+
+/** Throws auth.forbidden where a role may not carry out a plan: approve it, or retry or resume its run. */
+export const requireApprovalRole = async ({ db }: Context, plan: Forecast, role: ApiRole): Promise<void> => {
+  if (hasRight(role, 'admin')) return
+  for (const id of plan.requests) {
+    const request = await readRequest(db, id)
+    const action = request === null ? 'carry out this plan' : ADMIN_ONLY[request.kind]
+    if (action !== null) throw new DroverError('auth.forbidden', `only the role admin can ${action}`)
+  }
+}
