@@ -11,6 +11,12 @@ const ofPackage = (name: string) => ({
 export default defineConfig({
   test: {
     passWithNoTests: true,
+    // Node loads the sources itself, as in production, and once per worker instead of once per test file.
+    // So there is no vi.mock: pass fakes in as arguments.
+    isolate: false,
+    experimental: { viteModuleRunner: false, nodeLoader: false },
+    setupFiles: ['scripts/test/restore-globals.ts'],
+    env: { NODE_COMPILE_CACHE: `${import.meta.dirname}/node_modules/.cache/node-compile` },
     testTimeout: 30_000, // a loaded machine is no failure
     hookTimeout: 60_000,
     expect: { poll: { timeout: 10_000 } },
@@ -38,6 +44,7 @@ export default defineConfig({
           name: 'lab',
           include: ['test/lab/**/*.test.ts'],
           exclude: aside,
+          isolate: true,
           maxWorkers: 3, // they mostly wait
           testTimeout: 300_000,
           hookTimeout: 300_000,
@@ -50,6 +57,7 @@ export default defineConfig({
           name: 'slow',
           include: ['**/*.slow.test.ts'],
           exclude: ['**/node_modules/**', '**/dist/**'],
+          isolate: true,
           fileParallelism: false,
           maxWorkers: 1,
           testTimeout: 1_800_000,

@@ -1,75 +1,55 @@
 // Every check that reads the code without running it, each named and timed. All of them run; exits 1 where
 // one failed. Names given as arguments pick out passes: `npm run verify -- types lint`.
 import { spawnSync } from 'node:child_process'
-import { existsSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-
-interface Pass {
-  readonly name: string
-  readonly argv: readonly [string, ...string[]]
-  /** Files without which the pass has nothing to look at yet. */
-  readonly needs: readonly string[]
-}
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 const node = process.execPath
 
-const passes: readonly Pass[] = [
-  { name: 'types', argv: ['tsc', '-b'], needs: [] },
-  { name: 'format', argv: ['oxfmt', '--check', '.'], needs: [] },
-  { name: 'lint', argv: ['oxlint', '--deny-warnings'], needs: [] },
-  { name: 'shape', argv: [node, 'scripts/check-shape.ts'], needs: [] },
-  { name: 'shell: agent installer', argv: ['shellcheck', 'deploy/install.sh'], needs: ['deploy/install.sh'] },
-  {
-    name: 'shell: coordinator installer',
-    argv: ['shellcheck', 'deploy/install-coordinator.sh'],
-    needs: ['deploy/install-coordinator.sh'],
-  },
-  {
-    name: 'shell: commands of an installation by npm',
-    argv: ['shellcheck', 'deploy/npm/start.sh', 'deploy/npm/drover', 'deploy/npm/drover-coordinator'],
-    needs: ['deploy/npm/start.sh'],
-  },
-  { name: 'shell: ci', argv: ['shellcheck', '.ci/run'], needs: ['.ci/run'] },
-  {
-    name: 'generated: openapi',
-    argv: [node, 'scripts/gen-openapi.ts', '--check'],
-    needs: ['scripts/gen-openapi.ts'],
-  },
-  {
-    name: 'generated: step pages',
-    argv: [node, 'scripts/gen-steps-md.ts', '--check'],
-    needs: ['scripts/gen-steps-md.ts'],
-  },
-  {
-    name: 'generated: errors page',
-    argv: [node, 'scripts/gen-errors-md.ts', '--check'],
-    needs: ['scripts/gen-errors-md.ts'],
-  },
-  {
-    name: 'generated: checks page',
-    argv: [node, 'scripts/gen-checks-md.ts', '--check'],
-    needs: ['scripts/gen-checks-md.ts'],
-  },
-  {
-    name: 'generated: cli page',
-    argv: [node, 'scripts/gen-cli-md.ts', '--check'],
-    needs: ['scripts/gen-cli-md.ts'],
-  },
-  {
-    name: 'generated: access page',
-    argv: [node, 'scripts/gen-access-md.ts', '--check'],
-    needs: ['scripts/gen-access-md.ts'],
-  },
-]
+/** Commands by name. The part of a name before the colon selects the whole group. */
+const PASSES: Readonly<Record<string, readonly [string, ...string[]]>> = {
+  types: ['tsc', '-b'],
+  format: ['oxfmt', '--check', '.'],
+  lint: ['oxlint', '--deny-warnings'],
+  shape: [node, 'scripts/check-shape.ts'],
+  'shell: agent installer': ['shellcheck', 'deploy/install.sh'],
+  'shell: coordinator installer': ['shellcheck', 'deploy/install-coordinator.sh'],
+  'shell: commands of an installation by npm': [
+    'shellcheck',
+    'deploy/npm/start.sh',
+    'deploy/npm/drover',
+    'deploy/npm/drover-coordinator',
+  ],
+  'shell: ci': ['shellcheck', '.ci/run'],
+  'generated: openapi': [node, 'scripts/gen-openapi.ts', '--check'],
+  'generated: step pages': [node, 'scripts/gen-steps-md.ts', '--check'],
+  'generated: errors page': [node, 'scripts/gen-errors-md.ts', '--check'],
+  'generated: checks page': [node, 'scripts/gen-checks-md.ts', '--check'],
+  'generated: cli page': [node, 'scripts/gen-cli-md.ts', '--check'],
+  'generated: access page': [node, 'scripts/gen-access-md.ts', '--check'],
+}
 
-const wanted = process.argv.slice(2)
-for (const { name, argv, needs } of passes) {
-  if (wanted.length > 0 && !wanted.some((each) => name.startsWith(each))) continue
-  if (!needs.every((file) => existsSync(root + file))) continue
+const env = {
+  // The compiler and the linter are Go programs that keep most of what they allocate: collect less often.
+  GOGC: '400',
+  NODE_COMPILE_CACHE: `${root}node_modules/.cache/node-compile`,
+  ...process.env,
+}
+
+const groupOf = (name: string): string => name.replace(/:.*/, '')
+const groups = [...new Set(Object.keys(PASSES).map(groupOf))]
+const wanted = process.argv.length > 2 ? process.argv.slice(2) : groups
+
+const unknown = wanted.find((name) => !groups.includes(name) && !Object.hasOwn(PASSES, name))
+if (unknown !== undefined) {
+  console.error(`verify: there is no pass "${unknown}". Choose from: ${groups.join(', ')}`)
+  process.exit(2)
+}
+
+for (const [name, [command, ...args]] of Object.entries(PASSES)) {
+  if (!wanted.includes(name) && !wanted.includes(groupOf(name))) continue
   const began = performance.now()
-  const [command, ...args] = argv
-  const { status, error } = spawnSync(command, args, { cwd: root, stdio: 'inherit' })
+  const { status, error } = spawnSync(command, args, { cwd: root, env, stdio: 'inherit' })
   if (error !== undefined) console.error(`verify: ${command}: ${error.message}`)
   const seconds = ((performance.now() - began) / 1000).toFixed(1)
   console.log(`verify: ${name} ${status === 0 ? 'ok' : 'FAILED'} (${seconds} s)`)

@@ -1,11 +1,9 @@
-import { expect, it, vi } from 'vitest'
+import { packagesLoadedBy } from '@drover/test/kit/loaded-packages.ts'
+import { expect, it } from 'vitest'
+import { ROUTES } from './index.ts'
 
-vi.mock('zod', () => {
-  throw new Error('zod was loaded')
-})
-
-it('needs no zod', async () => {
-  const { ROUTES } = await import('./index.ts')
+it('needs no zod', () => {
+  expect(packagesLoadedBy(new URL('index.ts', import.meta.url))).not.toContain('zod')
   expect(ROUTES['health.read'].path).toBe('/api/v1/health')
-  await expect(import('./shapes.ts')).rejects.toThrow('mocking a module')
+  expect(packagesLoadedBy(new URL('shapes.ts', import.meta.url))).toContain('zod')
 })

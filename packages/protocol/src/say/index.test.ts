@@ -1,10 +1,8 @@
-import { expect, it, vi } from 'vitest'
+import { packagesLoadedBy } from '@drover/test/kit/loaded-packages.ts'
+import { expect, it } from 'vitest'
+import { render, say } from './index.ts'
 
-vi.mock('zod', () => {
-  throw new Error('zod was loaded')
-})
-
-it('needs no zod', async () => {
-  const { render, say } = await import('./index.ts')
+it('needs no zod', () => {
+  expect(packagesLoadedBy(new URL('index.ts', import.meta.url))).not.toContain('zod')
   expect(render(say('run.resumed'))).toBe('run resumed')
 })

@@ -1,0 +1,20 @@
+import { spawnSync } from 'node:child_process'
+import { expect, it } from 'vitest'
+
+const verify = (...names: readonly string[]) =>
+  spawnSync(process.execPath, [`${import.meta.dirname}/verify.ts`, ...names], { encoding: 'utf8' })
+
+it.each([[['typse']], [['shell: c']], [['shell: ci', 'lnit']]])(
+  'fails on a misspelt pass name, lists the names and runs nothing: %j',
+  (names) => {
+    expect(verify(...names)).toMatchObject({
+      status: 2,
+      stdout: '',
+      stderr: `verify: there is no pass "${names.at(-1) ?? ''}". Choose from: types, format, lint, shape, shell, generated\n`,
+    })
+  },
+)
+
+it('runs only the pass that is named', () => {
+  expect(verify('shell: ci').stdout).toMatch(/^verify: shell: ci \w+ \([\d.]+ s\)\n$/)
+})
