@@ -18,6 +18,9 @@ export {
   type Time,
   type Ms,
 } from './ids.ts'
+export { API_LEVEL } from './api-level.ts'
+export { AGENT_CAPABILITY, Capability, capabilityEntry, capabilityOf } from './capability.ts'
+export { paramsForAgent, requiredCapability, STEP_CAPABILITIES } from './steps/step-capabilities.ts'
 export { ClaimSchema, type Claim } from './claim.ts'
 export { type Json, JsonSchema, canonicalJson } from './json.ts'
 export { ERRORS, type ErrorCode, ErrorCodeSchema, DroverError } from './errors.ts'

@@ -84,6 +84,8 @@ export type HostView = {
   readonly online: Fact<boolean>
   readonly labels: Readonly<Record<string, string>>
   readonly arch: 'amd64' | 'arm64'
+  /** What its Drover agent can do; see `Capability`. */
+  readonly capability: number
   /** The only part that its join token lets the host take. */
   readonly mayBe: Role | 'any'
   /** The cluster that an approval has given the host to, also before its claim is written. */

@@ -1,4 +1,4 @@
-import { OWN_FACTS, seenFacts, STEPS, type View, type ViewPatch } from '@drover/protocol'
+import { AGENT_CAPABILITY, OWN_FACTS, seenFacts, STEPS, type View, type ViewPatch } from '@drover/protocol'
 import { readFacts, wrapChanges } from '@drover/agent'
 import { afterEach, describe, expect, it } from 'vitest'
 import { carryOut, stage } from './carry-out.ts'
@@ -25,6 +25,7 @@ const viewOf = ({ facts }: Observed): View => {
     online: { value: true, seenAt: 0 },
     labels: {},
     arch: 'amd64' as const,
+    capability: AGENT_CAPABILITY,
     mayBe: 'any' as const,
     own: facts,
     seenAt: 0,

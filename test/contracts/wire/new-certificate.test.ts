@@ -1,3 +1,4 @@
+import { capabilityEntry } from '@drover/protocol'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -61,7 +62,7 @@ const newToken = async (): Promise<Token> => {
 
 /** A host by its name with what it keeps, so that it can be away for a while. */
 const hostOf = (name: string, pin: string) => {
-  const host = makeHost({ hostname: name })
+  const host = makeHost({ hostname: name, takes: [capabilityEntry(1)] })
   const store: TestStore = { token: null, accepted: null, writes: 0 }
   const key = publicHalf(held.running.context.keys.signing)
   const url = held.running.url
@@ -104,7 +105,7 @@ it.each([[['tls']], [['signing', 'tls']]])(
     await (await away(await newToken())).link.close()
 
     await expect(rotate(words.slice(0, 1), place())).rejects.toThrow(
-      /too old to follow, .*: away, stays\. Nothing was changed/,
+      /too old to follow: away, stays\. Nothing was changed/,
     )
     const before = first.states.length
     const said = await change(...words)

@@ -1,4 +1,5 @@
 import {
+  AGENT_CAPABILITY,
   BARE_FACTS,
   type HeardFacts,
   type HostFacts,
@@ -50,6 +51,7 @@ export type HostPatch = {
   readonly ip?: string
   readonly labels?: Readonly<Record<string, string>>
   readonly arch?: HostView['arch']
+  readonly capability?: number
   readonly mayBe?: HostView['mayBe']
   readonly cluster?: string | null
   readonly online?: boolean
@@ -80,6 +82,7 @@ export const buildHost = (patch: HostPatch): HostView => {
     online: { value: online, seenAt: now },
     labels,
     arch,
+    capability: patch.capability ?? AGENT_CAPABILITY,
     mayBe,
     cluster,
     ...(state === undefined ? {} : { state }),

@@ -95,6 +95,13 @@ export const withOffline = (input: PlanInput, ...ids: readonly HostId[]): PlanIn
   return { ...input, view: { ...input.view, hosts } }
 }
 
+/** The input with another capability of one host's Drover agent. */
+export const withCapability = (input: PlanInput, id: HostId, capability: number): PlanInput => {
+  const host = input.view.hosts[id]
+  if (host === undefined) throw new Error(`there is no host ${id}`)
+  return { ...input, view: { ...input.view, hosts: { ...input.view.hosts, [id]: { ...host, capability } } } }
+}
+
 /** The input with some facts of some hosts replaced, seen now. */
 export const withFacts = (
   input: PlanInput,

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto'
 import {
   BARE_FACTS,
   BARE_TOLD,
+  capabilityOf,
   ClusterNameSchema,
   type EtcdMember,
   type FromAgent,
@@ -14,8 +15,8 @@ import {
   type OrderReport,
   type OwnFacts,
   type SnapshotFact,
-  STEPS,
   type StepDefinition,
+  STEPS,
   type ToldFacts,
   type View,
 } from '@drover/protocol'
@@ -261,6 +262,7 @@ const viewOf = (host: ScriptedHost): View =>
         online: { value: true, seenAt: 0 },
         labels: {},
         arch: 'amd64',
+        capability: capabilityOf(host.keys.facts),
         cluster: null,
         own: host.facts,
         seenAt: 0,

@@ -1,4 +1,5 @@
 import {
+  AGENT_CAPABILITY,
   type HostFacts,
   type HostView,
   NO_FIREWALL,
@@ -22,6 +23,7 @@ const viewOf = (host: WorldHost, told: HostView['heard']): HostView => ({
   online: { value: host.online, seenAt: host.seenAt },
   labels: host.labels,
   arch: host.arch,
+  capability: AGENT_CAPABILITY,
   mayBe: 'any',
   cluster: host.cluster,
   ...(host.state === undefined ? {} : { state: host.state }),

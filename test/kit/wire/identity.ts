@@ -1,3 +1,4 @@
+import { AGENT_CAPABILITY, capabilityEntry } from '@drover/protocol'
 import {
   generateSealPair,
   generateSigningPair,
@@ -27,7 +28,7 @@ export const makeHost = (facts: Partial<HelloFacts> = {}): TestHost => {
     sealPub: seal.publicKey,
     sealSecret: seal.secret,
     nodeId: hostIdOf(node.publicKey),
-    facts: { ...plainFacts, ...facts },
+    facts: { ...plainFacts, takes: [capabilityEntry(AGENT_CAPABILITY)], ...facts },
   }
 }
 

@@ -1,5 +1,5 @@
 import { hostname } from 'node:os'
-import { TO_AGENT } from '@drover/protocol'
+import { AGENT_CAPABILITY, capabilityEntry, TO_AGENT } from '@drover/protocol'
 import type { HelloFacts } from '@drover/protocol/wire'
 import type { Boot } from './boot-count.ts'
 import { fileDigest } from './file-digest.ts'
@@ -33,7 +33,7 @@ export const createHelloFacts = (sources: HelloSources): (() => Promise<HelloFac
     successionSerial: 0,
     machine: machineHashes(),
     hostname: displayName(hostname()),
-    takes: Object.keys(TO_AGENT),
+    takes: [...Object.keys(TO_AGENT), capabilityEntry(AGENT_CAPABILITY)],
   })
 }
 

@@ -1,4 +1,4 @@
-import { byName, DroverError } from '@drover/protocol'
+import { byName, Capability, DroverError } from '@drover/protocol'
 import { makeTls, readKeys, readSettings, replaceSigningKey, writeTls } from '../home.ts'
 import { openDatabase } from '../open-database.ts'
 import { type HostRow, readHosts } from '../store/hosts.ts'
@@ -10,9 +10,8 @@ const refuse = (text: string): never => {
   throw new DroverError('request.invalid', text)
 }
 
-/** Version 0.1.0 can't follow to another certificate key, and doesn't tell its traits either. */
-const isTooOld = ({ inventory, state }: HostRow): boolean =>
-  state !== 'revoked' && inventory.sections.state?.traits === undefined
+const isTooOld = ({ capability, state }: HostRow): boolean =>
+  state !== 'revoked' && capability < Capability.rotation
 
 /** The hosts that would be lost by a new key, by name; and the epoch of the next start. */
 type Known = { readonly lost: readonly string[]; readonly epoch: number }
@@ -64,7 +63,7 @@ export const rotate = async (argv: readonly string[], place: Place): Promise<str
   const left = lost.filter((name) => !values.without.includes(name))
   if (left.length > 0)
     refuse(
-      `these hosts have a Drover agent that is too old to follow, or haven't reported yet: ${left.join(', ')}. Nothing was changed. Run a new install line there (drover install-line), then run this again; leave out hosts that are gone for good with --without HOST.`,
+      `these hosts have a Drover agent that is too old to follow: ${left.join(', ')}. Nothing was changed. Run a new install line there (drover install-line), then run this again; leave out hosts that are gone for good with --without HOST.`,
     )
   const said = await change(place, epoch)
   return `the new key counts from the next start; restart the service now: systemctl restart drover-coordinator

@@ -1,4 +1,4 @@
-import { DroverError, type HostId, type Said, say, type Time } from '@drover/protocol'
+import { capabilityOf, DroverError, type HostId, type Said, say, type Time } from '@drover/protocol'
 import type { HelloBody } from '@drover/protocol/wire'
 import type { Decide, Decision, EnrolGreeting, Greeting, ResumeGreeting } from '@drover/protocol/node'
 import { commit, commitTold } from '../commit.ts'
@@ -105,6 +105,7 @@ type Identity = Pick<
   | 'address'
   | 'hostname'
   | 'agentVersion'
+  | 'capability'
   | 'machine'
   | 'bootCount'
   | 'journalCount'
@@ -118,6 +119,7 @@ const identity = (greeting: Greeting, id: HostId): Identity => ({
   address: greeting.remoteAddress,
   hostname: greeting.body.hostname,
   agentVersion: greeting.body.agentVersion,
+  capability: capabilityOf(greeting.body),
   machine: greeting.body.machine,
   bootCount: greeting.body.bootCount,
   journalCount: greeting.body.journalHead.count,

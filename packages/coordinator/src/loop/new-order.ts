@@ -58,9 +58,8 @@ export const newOrder = async (context: Context, cause: OrderCause): Promise<Ord
     kind: action.kind,
     params: orderParams(action, {
       settled: settledNow(context, cluster),
-      ca: caNow(context, cluster, { host, action }),
-      records: host.facts?.value.facts.k3s?.shared !== undefined,
-      renews: rotates(host),
+      ca: caNow(context, cluster, host),
+      capability: host.capability,
     }),
     incarnation: cause.incarnation,
     epoch: context.epoch,
@@ -99,15 +98,6 @@ export const newOrder = async (context: Context, cause: OrderCause): Promise<Ord
   }
 }
 
-/**
- * Whether a host's Drover agent knows of rotations: by what it tells of its k3s, and of a host without one by
- * what came in at the same time.
- */
-const rotates = ({ facts, inventory }: HostRow): boolean => {
-  const { k3s = null } = facts?.value.facts ?? {}
-  return k3s === null ? inventory.sections.state?.certificates !== undefined : k3s.certificates !== undefined
-}
-
 /** What is settled of a cluster, as plans see it: without the hosts that have left it. */
 const settledNow = (context: Context, name: string): Settled | null => {
   const cluster = context.world.clusters.get(name)
@@ -118,16 +108,9 @@ const settledNow = (context: Context, name: string): Settled | null => {
   return settledWithoutRemoved(withLostHosts(input))
 }
 
-/** A Drover agent that can take k3s over knows of the CA, although it has no tokens yet that could name it. */
-const caNow = (
-  { world }: Context,
-  name: string,
-  { host, action }: { readonly host: HostRow; readonly action: Action },
-): string | null => {
+const caNow = ({ world }: Context, name: string, host: HostRow): string | null => {
   const cluster = world.clusters.get(name)
-  if (cluster === undefined) return null
-  const ca = clusterCa(world, cluster.settled)
-  return action.kind === 'k3s.adopt' ? ca.hash : caFor(ca, host)
+  return cluster === undefined ? null : caFor(clusterCa(world, cluster.settled), host)
 }
 
 /** An order as it travels. */

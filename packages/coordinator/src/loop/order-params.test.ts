@@ -21,7 +21,7 @@ const settled = settledInput(bare)
 /** What each order of a plan tells of the CA. */
 const told = (input: typeof bare, ca: string | null): readonly string[] =>
   planCluster(input).actions.map((action) => {
-    const params = orderParams(action, { settled: null, ca, records: true }) as { readonly ca?: string }
+    const params = orderParams(action, { settled: null, ca, capability: 2 }) as { readonly ca?: string }
     return `${action.kind} ${input.view.hosts[action.host]?.name ?? ''}: ${params.ca ?? '-'}`
   })
 
@@ -47,7 +47,7 @@ it('names it to whoever is taken over, but not to the server that tells the toke
   const adopted = (tells: boolean): unknown => {
     const params = { role: tells ? 'server' : 'agent', claim, config: {}, kept: {}, ...runs, tells } as const
     const action = makeAction(['k3s.adopt', tells ? one : two], params, say('why.adopt'))
-    return orderParams(action, { settled: null, ca: CA, records: true })
+    return orderParams(action, { settled: null, ca: CA, capability: 2 })
   }
   expect(adopted(false)).toMatchObject({ ca: CA })
   expect(adopted(true)).not.toHaveProperty('ca')
@@ -59,8 +59,8 @@ it("tells an agent which revision of its servers' settings it takes over, unless
   const input = k3s ? withFacts(changed, { [hostIdOf('two')]: { k3s: { ...k3s, shared: 1 } } }) : changed
   const [restart] = planCluster(input).actions
   expect(restart?.kind).toBe('k3s.start')
-  const params = [true, false].map((records) =>
-    restart === undefined ? null : orderParams(restart, { settled: null, ca: null, records }),
+  const params = [2, 1].map((capability) =>
+    restart === undefined ? null : orderParams(restart, { settled: null, ca: null, capability }),
   )
   expect(params).toMatchObject([{ shared: 2 }, {}])
   expect(params[1]).not.toHaveProperty('shared')
@@ -72,8 +72,8 @@ it('asks for new certificates only where the Drover agent can renew them', () =>
   const seed = seedOf(rotated)
   if (seed === undefined) throw new Error('there is no server')
   const restart = startAction(rotated, seed, true)
-  const known = { settled: null, ca: null, records: true }
-  expect(orderParams(restart, { ...known, renews: true })).toMatchObject({ certificates: 1 })
+  const known = { settled: null, ca: null, capability: 1 }
+  expect(orderParams(restart, { ...known, capability: 2 })).toMatchObject({ certificates: 1 })
   expect(orderParams(restart, known)).not.toHaveProperty('certificates')
 })
 
@@ -82,9 +82,7 @@ it('says which tokens a host gets only where the Drover agent keeps that', () =>
   const bareHost = withFacts(rotated, { [hostIdOf('two')]: { config: null } })
   const [config] = planCluster(bareHost).actions
   if (config?.kind !== 'k3s.config') throw new Error('no settings are written')
-  const params = [true, false].map((renews) =>
-    orderParams(config, { settled: null, ca: null, records: true, renews }),
-  )
+  const params = [2, 1].map((capability) => orderParams(config, { settled: null, ca: null, capability }))
   expect(params[0]).toMatchObject({ held: { 'agent-token': 2 } })
   expect(params[1]).not.toHaveProperty('held')
 })

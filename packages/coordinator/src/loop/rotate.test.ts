@@ -5,6 +5,7 @@ import { call, type TestAnswer } from '@drover/test/kit/coordinator/call.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import { driveUntil, enrolSite, runState, type Site, SMALL } from '@drover/test/kit/coordinator/drive.ts'
 import { cutHost, type ScriptedHost, tellFacts } from '@drover/test/kit/coordinator/scripted-host.ts'
+import { greetingOf } from '@drover/test/kit/wire/greeting.ts'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { readEvents } from '../store/events.ts'
 
@@ -78,11 +79,10 @@ describe('a new server token', () => {
 
   it('is refused while a Drover agent is too old for it', async () => {
     const [server] = world.site.hosts
-    const { held: _, ...config } = server.facts.config ?? { text: '', overridden: {} }
-    server.facts = { ...server.facts, config }
-    await tellFacts(world.coordinator, server, world.site.nodes)
+    const { takes: _, ...facts } = server.keys.facts
+    await world.coordinator.decide.resume({ ...greetingOf(server.keys, { facts }), claimed: null })
     expect((await rotate('server-token')).json['findings']).toMatchObject([
-      { level: 'fatal', said: { code: 'finding.rotate-old-agent', args: { hosts: 'node-1' } } },
+      { level: 'fatal', said: { code: 'finding.agent-too-old', args: { host: 'node-1' } } },
     ])
   })
 })

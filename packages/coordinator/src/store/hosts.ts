@@ -33,6 +33,7 @@ export type HostRow = {
   readonly address: string | null
   readonly hostname: string
   readonly agentVersion: string
+  readonly capability: number
   readonly machine: MachineHashes
   readonly bootCount: number
   readonly journalCount: number
@@ -78,6 +79,7 @@ const toColumns = (row: HostRow): Schema['host'] => ({
   address: row.address,
   hostname: row.hostname,
   agent_version: row.agentVersion,
+  capability: row.capability,
   machine: JSON.stringify(row.machine),
   boot_count: row.bootCount,
   journal_count: row.journalCount,
@@ -108,6 +110,7 @@ const fromColumns = (row: Schema['host']): HostRow => ({
   address: row.address,
   hostname: row.hostname,
   agentVersion: row.agent_version,
+  capability: row.capability,
   machine: fromColumn(row.machine),
   bootCount: row.boot_count,
   journalCount: row.journal_count,

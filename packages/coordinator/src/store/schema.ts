@@ -16,6 +16,7 @@ type Hosts = {
   address: string | null
   hostname: string
   agent_version: string
+  capability: number
   machine: Json
   boot_count: number
   journal_count: number

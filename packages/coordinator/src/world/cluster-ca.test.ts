@@ -114,9 +114,10 @@ describe('a host', () => {
     expect(pinnedTo(unknown, host({ ca: null, pinned: CA }))).toEqual({})
   })
 
-  it('is told the CA, keeps what it has while none is known, and an older Drover agent is told nothing', () => {
+  it('is told the CA, also before it has tokens, and keeps what it has while none is known', () => {
     expect(caFor(known, host({ ca: null, pinned: null }))).toBe(CA)
     expect(caFor(unknown, host({ ca: null, pinned: OTHER }))).toBe(OTHER)
-    expect(caFor(known, host(null))).toBeNull()
+    expect(caFor(known, host(null))).toBe(CA)
+    expect(caFor(unknown, host(null))).toBeNull()
   })
 })

@@ -77,9 +77,7 @@ export const pinnedTo = (
 
 /**
  * The CA that an order has a host's tokens name: the cluster's or, while its servers name none, the one they
- * have. Null for a Drover agent that doesn't tell: it knows nothing of it.
+ * have.
  */
-export const caFor = (ca: Pick<ClusterCa, 'hash'>, { facts }: HostRow): string | null => {
-  const trust = facts?.value.facts.trust ?? null
-  return trust === null ? null : (ca.hash ?? trust.pinned)
-}
+export const caFor = (ca: Pick<ClusterCa, 'hash'>, { facts }: HostRow): string | null =>
+  ca.hash ?? facts?.value.facts.trust?.pinned ?? null

@@ -1,12 +1,13 @@
 import {
   BARE_FACTS,
+  Capability,
   type Fact,
   type HostId,
   type HostView,
   type Measured,
+  nodeIpIn,
   type NodeSeen,
   seenFacts,
-  nodeIpIn,
   type Settled,
   STALE_AFTER,
   type Time,
@@ -127,7 +128,7 @@ const clusterSight = (world: World, { roles, seed }: Pick<Settled, 'roles' | 'se
     const host = world.hosts.get(id as HostId)
     return host === undefined || host.facts === null
       ? []
-      : [{ ...host.facts, id, online: isHeard(world, host) }]
+      : [{ ...host.facts, id, capability: host.capability, online: isHeard(world, host) }]
   })
   const byAge = seen.toSorted((a, b) => b.seenAt - a.seenAt)
   const [newest] = byAge
@@ -143,11 +144,11 @@ const clusterSight = (world: World, { roles, seed }: Pick<Settled, 'roles' | 'se
   }
 }
 
-type Told = { readonly id: string; readonly value: StoredFacts['value'] }
+type Told = { readonly id: string; readonly capability: number; readonly value: StoredFacts['value'] }
 
 /** The first server, else another one whose Drover agent knows of labels: as rules choose who changes them. */
 const labelledBy = (told: readonly Told[], seed: HostId): Nodes | null => {
-  const able = told.filter(({ value }) => value.facts.relabels)
+  const able = told.filter(({ capability }) => capability >= Capability.nodeLabels)
   return (able.find(({ id }) => id === seed) ?? able[0])?.value.cluster?.nodes ?? null
 }
 
@@ -176,6 +177,7 @@ const hostView = (about: AboutHost): HostView => {
     online: { value: isOnline, seenAt: isOnline ? about.now : live.onlineAt },
     labels: host.labels,
     arch: host.inventory.sections.hardware?.os.arch ?? 'amd64',
+    capability: host.capability,
     mayBe: host.role,
     cluster: clusterOf(world, host.id)?.name ?? null,
     ...marksOf(host),

@@ -2,6 +2,7 @@ import type { Said, SaidCode } from '../said.ts'
 import { fill } from './render.ts'
 import { rangesToSet } from '../net/usual-ranges.ts'
 import { CHECK_FIXES } from './check-sentences.ts'
+import { COMPATIBILITY_FIXES } from './compatibility-sentences.ts'
 import { NETWORK_FIXES } from './network-sentences.ts'
 
 type FindingCode = Extract<SaidCode, `finding.${string}`>
@@ -11,6 +12,7 @@ const FAULT = 'nothing is sent; this is a bug in Drover, so please report it wit
 /** What a person can do about each finding; the arguments are those of the finding. */
 export const NEXT_STEPS: Readonly<Record<FindingCode, string>> = {
   ...CHECK_FIXES,
+  ...COMPATIBILITY_FIXES,
   ...NETWORK_FIXES,
   'finding.unknown-host': 'check the name with drover get hosts, or add the host with drover install-line',
   'finding.no-server': 'add a host with drover install-line, or change servers in the spec',

@@ -1,6 +1,7 @@
 import { ADDON_SENTENCES } from './addon-sentences.ts'
 import { CHECK_SENTENCES } from './check-sentences.ts'
 import { CHOICE_SENTENCES } from './choice-sentences.ts'
+import { COMPATIBILITY_SENTENCES } from './compatibility-sentences.ts'
 import { EVENT_SENTENCES } from './event-sentences.ts'
 import { LOG_SENTENCES } from './log-sentences.ts'
 import { NETWORK_SENTENCES } from './network-sentences.ts'
@@ -28,6 +29,7 @@ export const SENTENCES = {
   ...RUN_SENTENCES,
   ...EVENT_SENTENCES,
   ...CHOICE_SENTENCES,
+  ...COMPATIBILITY_SENTENCES,
   ...SPEC_SENTENCES,
   ...LOG_SENTENCES,
   ...OUTLINE_SENTENCES,

@@ -1,12 +1,13 @@
 import * as z from 'zod'
+import { Capability } from '../capability.ts'
 import { type Claim, ClaimSchema } from '../claim.ts'
-import type { OwnFacts } from '../facts/index.ts'
 import { ClusterNameSchema, HostIdSchema, Sha256Schema } from '../ids.ts'
 import { type K3sConfig, K3sConfigSchema, renderConfig, restartText, startText } from '../k3s/config.ts'
 import { DROVER, K3S, uninstallOf, unitFileOf } from '../k3s/paths.ts'
 import { type Held, HeldSchema, isHeld } from '../rotation.ts'
 import { say } from '../say/render.ts'
 import { defineStep } from '../step.ts'
+import type { HostView } from '../view.ts'
 
 const exampleClaim: Claim = {
   cluster: ClusterNameSchema.parse('home'),
@@ -14,7 +15,7 @@ const exampleClaim: Claim = {
   seed: HostIdSchema.parse('h-aaaaaaaaaaaaaaaa'),
 }
 
-type K3s = NonNullable<OwnFacts['k3s']>
+type K3s = NonNullable<HostView['own']['k3s']>
 type Params = {
   readonly role: 'server' | 'agent'
   readonly claim: Claim
@@ -36,8 +37,8 @@ const notYet = ({ role, claim: { incarnation } }: Params): K3s => ({
  * A claim alone is nothing that k3s reads; another server to find the cluster by, and other labels, are
  * nothing that needs a restart.
  */
-const stillAs = (k3s: K3s, own: OwnFacts, { claim, config, held }: Params): K3s => {
-  const counts = own.relabels ? restartText : startText
+const stillAs = (k3s: K3s, { own, capability }: HostView, { claim, config, held }: Params): K3s => {
+  const counts = capability >= Capability.nodeLabels ? restartText : startText
   const isSame = counts(own.config?.text ?? '') === counts(renderConfig(config))
   return {
     ...k3s,
@@ -77,14 +78,14 @@ export const k3sConfig = defineStep({
     { what: 'file', name: DROVER.claim, how: 'made' },
   ],
   effect: (view, host, params) => {
-    const own = view.hosts[host]?.own
+    const seen = view.hosts[host]
     return {
       hosts: {
         [host]: {
           config: { text: renderConfig(params.config), overridden: {}, held: params.held ?? {} },
           claim: params.claim,
           pinned: true,
-          k3s: own?.k3s ? stillAs(own.k3s, own, params) : notYet(params),
+          k3s: seen?.own.k3s ? stillAs(seen.own.k3s, seen, params) : notYet(params),
         },
       },
     }

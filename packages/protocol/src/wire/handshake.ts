@@ -72,7 +72,7 @@ export const helloFactsSchema = z.strictObject({
   successionSerial: natural,
   machine: machineSchema,
   hostname: z.string().regex(/^[A-Za-z0-9_.-]{1,253}$/),
-  /** The types of messages that it takes; absent: those of version 0.1.0, which doesn't say. */
+  /** The types of messages that it takes, and its capability (see `capabilityOf`); absent at capability 1. */
   takes: z.array(z.string().max(64)).max(64).optional(),
 })
 /** See `helloFactsSchema`. */

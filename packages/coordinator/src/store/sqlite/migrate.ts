@@ -2,6 +2,11 @@ import { DroverError } from '@drover/protocol'
 import { MIGRATIONS } from './migrations/index.ts'
 import { backupTo, type Source } from './backup.ts'
 
+/** Stores, once, the version that migrations started at. Version 0 has no table for it until the first ran. */
+const keepFirstSchema = (raw: Source['raw'], version: number): void => {
+  raw.prepare("INSERT OR IGNORE INTO setting (key, value) VALUES ('first-schema', ?)").run(String(version))
+}
+
 /**
  * Brings the schema forward, each migration atomic with its number; a database that holds data is copied
  * before.
@@ -25,7 +30,9 @@ export const migrate = async (
     raw
       .transaction(() => {
         if ((raw.pragma('user_version', { simple: true }) as number) > index) return
+        if (index > 0) keepFirstSchema(raw, index)
         raw.exec(sql)
+        keepFirstSchema(raw, index)
         raw.pragma(`user_version = ${String(index + 1)}`)
       })
       .immediate()

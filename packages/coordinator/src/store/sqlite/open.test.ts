@@ -76,7 +76,9 @@ describe('the database file', () => {
     const copy = readdirSync(world.folder).find((name) => name.includes('.before-'))
     expect(copy).toBe(`drover.db.before-${String(MIGRATIONS.length)}-77`)
     const kept = new Database(join(world.folder, copy ?? ''), { readonly: true })
-    expect(kept.prepare('SELECT value FROM old_setting').all()).toEqual([{ value: '"green"' }])
+    expect(kept.prepare("SELECT value FROM old_setting WHERE key = 'colour'").all()).toEqual([
+      { value: '"green"' },
+    ])
     kept.close()
   })
 

@@ -26,12 +26,6 @@ const cutByNewRules = (input: PlanInput, member: Member): Said | null => {
   return cut.length === 0 ? null : say('finding.cut-off-ssh', { host: member.name, sessions: cut.join(', ') })
 }
 
-/** The rules differ by interface, and its Drover agent knows nothing of that yet. */
-const sidesUnknown = (input: PlanInput, member: Member): Said | null =>
-  member.own.firewall.outside === undefined && wantedOf(input, member)?.ruleset.outside !== undefined
-    ? say('finding.firewall-outside', { host: member.name })
-    : null
-
 /** What keeps the host from having a firewall of ours; none where nothing does. */
 const against = (input: PlanInput, member: Member, guarded: readonly string[]): readonly Said[] => {
   const {
@@ -43,7 +37,6 @@ const against = (input: PlanInput, member: Member, guarded: readonly string[]): 
     firewall.inCharge === null || firewall.frontEnd !== undefined
       ? null
       : say('finding.firewall-other', { host: name, other: firewall.inCharge }),
-    sidesUnknown(input, member),
     guarded.length > MOST_INTERFACES
       ? say('finding.firewall-interfaces', { host: name, count: guarded.length, most: MOST_INTERFACES })
       : null,

@@ -1,7 +1,13 @@
 import type { HostFacts, HostId, PlanInput, Rotation } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { settledFacts, settledInput, withFacts, withOffline } from '@drover/test/kit/builders/member.ts'
+import {
+  settledFacts,
+  settledInput,
+  withCapability,
+  withFacts,
+  withOffline,
+} from '@drover/test/kit/builders/member.ts'
 import { buildInput } from '@drover/test/kit/builders/plan-input.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { describe, expect, it } from 'vitest'
@@ -22,7 +28,7 @@ const k3sWith = (id: HostId, more: object): Partial<HostFacts> => {
 }
 const withK3s = (id: HostId, more: object): PlanInput => withFacts(whole, { [id]: k3sWith(id, more) })
 const found = (now: PlanInput): unknown[] =>
-  findRotation(now, 'certificates').map(({ said: { code, args } }) => [code, args['hosts']])
+  findRotation(now, 'certificates').map(({ said: { code, args } }) => [code, args['hosts'] ?? args['host']])
 
 describe('a rotation', () => {
   it('may begin while all is as it should be, also with an agent away', () => {
@@ -40,11 +46,7 @@ describe('a rotation', () => {
       // it is also the server by which the first one would find its cluster again
       ['finding.rotate-changing', 'one, two'],
     ],
-    [
-      'a Drover agent is too old',
-      withK3s(FOUR, { certificates: undefined }),
-      ['finding.rotate-old-agent', 'four'],
-    ],
+    ['a Drover agent is too old', withCapability(whole, FOUR, 1), ['finding.agent-too-old', 'four']],
   ])('is refused while %s', (_why, now, wanted) => expect(found(now)).toEqual([wanted]))
 
   it('of encryption keys is refused while k3s would wait for the Node of a server that is gone', () => {

@@ -1,5 +1,6 @@
 import {
   byName,
+  Capability,
   type Finding,
   type PlanInput,
   render,
@@ -12,6 +13,7 @@ import { needsRestart } from '../actions/start-action.ts'
 import { ROTATION_KINDS } from '../rotations/index.ts'
 import { isReachable } from '../servers/facts.ts'
 import { isLeaving, type Member, membersOf } from '../servers/members.ts'
+import { agentTooOld } from './agent-too-old.ts'
 import { finding } from './finding.ts'
 
 type Code = Extract<SaidCode, `finding.rotate-${string}`>
@@ -35,7 +37,7 @@ export const findRotation = (
   what: Rotation,
   hostless: readonly string[] = [],
 ): readonly Finding[] => {
-  const { name, isAble, asksNodes, against } = ROTATION_KINDS[what]
+  const { name, roles, asksNodes, against } = ROTATION_KINDS[what]
   const code = against?.(input) ?? null
   if (code !== null) return [finding('fatal', say(code, { cluster: input.spec.cluster }), [])]
   const servers = membersOf(input, 'server')
@@ -62,9 +64,8 @@ export const findRotation = (
       'finding.rotate-changing',
       membersOf(input).filter((member) => !away.includes(member) && isUnderWay(input, member)),
     ),
-    ...found(
-      'finding.rotate-old-agent',
-      membersOf(input).filter((member) => !isAble(member)),
-    ),
+    ...membersOf(input)
+      .filter(({ role, capability }) => roles.includes(role) && capability < Capability.rotation)
+      .map((member) => agentTooOld(member, say('agent-too-old.rotation', { what: blocking.what }))),
   ]
 }

@@ -12,5 +12,5 @@ export const certificates: RotationKind = {
   name: 'rotation.certificates',
   isBehind: (input, { own: { k3s } }) =>
     k3s?.wasActive === true && k3s.certificates !== undefined && k3s.certificates < wantedCertificates(input),
-  isAble: ({ own: { k3s } }) => k3s === null || k3s.certificates !== undefined,
+  roles: ['server', 'agent'],
 }

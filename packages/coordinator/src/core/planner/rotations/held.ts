@@ -94,6 +94,5 @@ export const heldRotation = (kind: HeldKind): RotationKind => ({
     config?.held !== undefined &&
     HOLDINGS[kind].roles.includes(role) &&
     (config.held[kind] ?? 0) !== wantedOf(input, kind),
-  isAble: ({ role, own: { config } }) =>
-    !HOLDINGS[kind].roles.includes(role) || config === null || config.held !== undefined,
+  roles: HOLDINGS[kind].roles,
 })

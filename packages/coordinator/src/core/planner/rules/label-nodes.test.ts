@@ -1,7 +1,7 @@
 import type { HostFacts, PlanInput } from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
-import { settledInput, withFacts } from '@drover/test/kit/builders/member.ts'
+import { settledInput, withCapability, withFacts } from '@drover/test/kit/builders/member.ts'
 import { buildInput } from '@drover/test/kit/builders/plan-input.ts'
 import { does, waits } from '@drover/test/kit/builders/plan-lines.ts'
 import { buildSpec } from '@drover/test/kit/builders/spec.ts'
@@ -54,7 +54,7 @@ describe('labels of Nodes', () => {
   })
 
   it('stay as they are while no Drover agent of a server can change them, or there are too many', () => {
-    expect(labels(having(ONE, { relabels: false }, having(W1, { given: [] })))).toEqual([])
+    expect(labels(withCapability(having(W1, { given: [] }), ONE, 1))).toEqual([])
     const many = Object.fromEntries(Array.from({ length: 65 }, (_, at) => [`l${String(at)}`, '']))
     expect(labels({ ...whole, spec: labelled(many) })).toEqual([])
   })

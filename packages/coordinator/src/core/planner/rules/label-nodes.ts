@@ -1,4 +1,12 @@
-import { type Action, NameSchema, MOST_NODE_WORDS, type PlanInput, type Rule, say } from '@drover/protocol'
+import {
+  type Action,
+  Capability,
+  MOST_NODE_WORDS,
+  NameSchema,
+  type PlanInput,
+  type Rule,
+  say,
+} from '@drover/protocol'
 import { makeAction } from '../actions/action.ts'
 import { nodeWordsOf } from '../actions/node-words.ts'
 import { isApiUp, speakerOf } from '../servers/api-up.ts'
@@ -59,7 +67,7 @@ const label = (input: PlanInput, by: Member, member: Member): Action | null => {
 const labellerOf = (input: PlanInput): Member | undefined => {
   const able = startedServers(input).filter(
     (server) =>
-      server.own.relabels &&
+      server.capability >= Capability.nodeLabels &&
       !isLeaving(input, server.id) &&
       isReachable(input, server) &&
       server.own.k3s?.state === 'active',

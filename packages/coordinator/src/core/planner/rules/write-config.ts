@@ -1,4 +1,5 @@
 import {
+  Capability,
   type K3sConfig,
   type PlanInput,
   renderConfig,
@@ -40,8 +41,8 @@ const decideHost = (input: PlanInput, member: Member): HostDecision => {
   return { action: configAction(input, member, { incarnation, seed, why }) }
 }
 
-const whyLabels = ({ name: host, own }: Member): Said =>
-  say(own.relabels ? 'why.config.labels' : 'why.config', { host })
+const whyLabels = ({ name: host, capability }: Member): Said =>
+  say(capability >= Capability.nodeLabels ? 'why.config.labels' : 'why.config', { host })
 
 const whyConfig = (input: PlanInput, member: Member, config: K3sConfig): Said => {
   const { id, name: host, own } = member

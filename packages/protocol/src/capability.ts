@@ -1,0 +1,49 @@
+/**
+ * What a Drover agent can do, as one number that only rises. Code asks for a feature by name
+ * (`host.capability >= Capability.rotation`); features that were released together share a value. A released
+ * value never changes: a new step, parameter or fact gets a name with the value of the next release.
+ */
+export const Capability = {
+  /** 1 (commit 0d90f54): clusters on SQLite and etcd, snapshots, restore and the firewall. */
+  base: 1,
+
+  /** 2 (0.1.0, commit 3312bca9): takes over a running k3s, and releases it again. */
+  adoption: 2,
+  /** 2: rotates tokens, certificates and keys of k3s, and follows the coordinator to new keys. */
+  rotation: 2,
+  /** 2: pins the cluster's CA in the token of a joining node. */
+  caPinning: 2,
+  /** 2: records which revision of its servers' settings a k3s agent was started with. */
+  sharedSettings: 2,
+  /** 2: changes labels and taints of Nodes without a restart of k3s. */
+  nodeLabels: 2,
+  /** 2: drains a Node for an upgrade or by force, and uncordons it. */
+  upgradeDrain: 2,
+  /** 2: leaves etcd when the server's address has changed. */
+  addressChange: 2,
+  /** 2: manifests, the packages that add-ons need, and the virtual IP. */
+  addons: 2,
+  /** 2: firewall rules that differ by interface, and replacing ufw or firewalld. */
+  firewallInterfaces: 2,
+
+  /** 3 (0.2.0): reports this number. */
+  reportsCapability: 3,
+} as const
+
+/** The capability of the Drover agent of this build. */
+export const AGENT_CAPABILITY: number = Math.max(...Object.values(Capability))
+
+const ENTRY = /^capability\.([1-9]\d{0,5})$/
+
+/**
+ * How HELLO carries the number: as an entry of `takes`. HELLO is parsed strictly, so a 0.1.0 coordinator
+ * would refuse a new field, while it ignores an entry that it doesn't know.
+ */
+export const capabilityEntry = (capability: number): string => `capability.${String(capability)}`
+
+/** The capability that a HELLO reports. Agents before 0.2.0 report none, and differ in having `takes`. */
+export const capabilityOf = ({ takes }: { readonly takes?: readonly string[] | undefined }): number => {
+  if (takes === undefined) return 1
+  const reported = takes.map((entry) => ENTRY.exec(entry)?.[1]).find((number) => number !== undefined)
+  return reported === undefined ? 2 : Number(reported)
+}

@@ -1,0 +1,12 @@
+/** Messages about older Drover agents and API clients. */
+export const COMPATIBILITY_SENTENCES = {
+  'finding.agent-too-old': 'the Drover agent on {host} is too old for {what}',
+  'agent-too-old.step': 'the step {step}',
+  'agent-too-old.rotation': 'replacing {what}',
+} as const
+
+/** The next step for each of these findings. */
+export const COMPATIBILITY_FIXES = {
+  'finding.agent-too-old':
+    'to update it, run drover install-line, then run the command that it prints on {host}; k3s keeps running',
+} as const

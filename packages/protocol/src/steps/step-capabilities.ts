@@ -1,0 +1,81 @@
+import { Capability } from '../capability.ts'
+import type { Json } from '../json.ts'
+import type { StepKind } from './index.ts'
+
+/** What a step needs of the Drover agent that runs it. Agents refuse unknown steps and parameters. */
+export type StepCapability = {
+  readonly min: number
+  /** Later parameters, by dotted path, that the step can't do without when they are set. */
+  readonly required?: Readonly<Record<string, number>>
+  /** Later top-level parameters that are left out of the order for an older agent. */
+  readonly optional?: Readonly<Record<string, number>>
+}
+
+const BASE: StepCapability = { min: Capability.base }
+
+/** The minimum capability of each step, and of each parameter that was added after its step. */
+export const STEP_CAPABILITIES: Readonly<Record<StepKind, StepCapability>> = {
+  'binary.install': BASE,
+  'sysctl.set': BASE,
+  'k3s.adopt': { min: Capability.adoption },
+  'k3s.config': { ...BASE, optional: { held: Capability.rotation, ca: Capability.caPinning } },
+  'route.keep': BASE,
+  'k3s.start': {
+    ...BASE,
+    optional: {
+      shared: Capability.sharedSettings,
+      certificates: Capability.rotation,
+      ca: Capability.caPinning,
+    },
+  },
+  'k3s.rotate': { min: Capability.rotation },
+  'k3s.to-etcd': BASE,
+  'etcd.promote': BASE,
+  'node.drain': { ...BASE, required: { returns: Capability.upgradeDrain, force: Capability.upgradeDrain } },
+  'node.uncordon': { min: Capability.upgradeDrain },
+  'node.label': { min: Capability.nodeLabels },
+  'node.delete': BASE,
+  'etcd.remove': BASE,
+  'etcd.leave': { min: Capability.addressChange },
+  'kubeconfig.read': BASE,
+  'k3s.uninstall': BASE,
+  'k3s.release': { min: Capability.adoption },
+  'snapshot.take': BASE,
+  'snapshot.copy': BASE,
+  'snapshot.delete': BASE,
+  'snapshot.tidy': BASE,
+  'snapshot.fetch': BASE,
+  'k3s.restore': BASE,
+  'k3s.set-aside': BASE,
+  'schedule.set': BASE,
+  'manifests.set': { min: Capability.addons },
+  'vip.set': { min: Capability.addons },
+  'packages.install': { min: Capability.addons },
+  'firewall.stage': {
+    ...BASE,
+    required: { 'ruleset.outside': Capability.firewallInterfaces, 'ruleset.vrrp': Capability.addons },
+  },
+  'firewall.commit': BASE,
+  'firewall.members': BASE,
+  'firewall.remove': BASE,
+  'firewall.replace': { min: Capability.firewallInterfaces },
+}
+
+type Step = { readonly kind: StepKind; readonly params: unknown }
+
+const valueAt = (params: unknown, path: string): unknown =>
+  path.split('.').reduce((value, key) => (value as Record<string, unknown> | undefined)?.[key], params)
+
+/** The capability that an agent needs to run a step with these parameters. */
+export const requiredCapability = ({ kind, params }: Step): number => {
+  const { min, required = {} } = STEP_CAPABILITIES[kind]
+  const used = Object.entries(required).filter(([path]) => valueAt(params, path) !== undefined)
+  return Math.max(min, ...used.map(([, capability]) => capability))
+}
+
+/** The parameters of a step without the optional ones that an agent of this capability doesn't know. */
+export const paramsForAgent = ({ kind, params }: Step, capability: number): Json => {
+  const { optional = {} } = STEP_CAPABILITIES[kind]
+  const entries = Object.entries(params as Record<string, Json>)
+  return Object.fromEntries(entries.filter(([name]) => (optional[name] ?? 0) <= capability))
+}

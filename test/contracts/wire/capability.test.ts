@@ -1,0 +1,60 @@
+import { readFileSync } from 'node:fs'
+import {
+  AGENT_CAPABILITY,
+  capabilityEntry,
+  capabilityOf,
+  STEP_CAPABILITIES,
+  type StepKind,
+  STEPS,
+} from '@drover/protocol'
+import { expect, it } from 'vitest'
+import { createHelloFacts } from '../../../packages/agent/src/resident/hello-facts.ts'
+import { plainFacts } from '../../kit/wire/identity.ts'
+import { parameterPaths } from '../../kit/wire/parameter-paths.ts'
+
+it.each([
+  [undefined, 1],
+  [['order', 'audit.keep'], 2],
+  [['order', capabilityEntry(3)], 3],
+  [[capabilityEntry(145), 'order'], 145],
+  [['capability.0', 'capability.x', 'capability.1e9'], 2],
+])('a HELLO that takes %j has capability %i', (takes, capability) =>
+  expect(capabilityOf({ takes })).toBe(capability),
+)
+
+it('the agent reports its capability without a field that a 0.1.0 coordinator would refuse', async () => {
+  const hello = await createHelloFacts({
+    version: 'test',
+    bundle: '/nonexistent',
+    policy: '/nonexistent',
+    boot: { bootId: plainFacts.bootId, count: 1 },
+    journalHead: async () => plainFacts.journalHead,
+    maxEpochSeen: async () => 0,
+  })()
+  expect(capabilityOf(hello)).toBe(AGENT_CAPABILITY)
+  expect(Object.keys(hello).toSorted()).toEqual([...Object.keys(plainFacts), 'takes'].toSorted())
+})
+
+/** The capability that the table asks for one parameter of a step. */
+const minimumOf = (kind: StepKind, path: string): number => {
+  const { min, required, optional } = STEP_CAPABILITIES[kind]
+  const own = Object.entries({ ...required, ...optional }).filter(([name]) =>
+    `${path.replace('=', '.')}.`.startsWith(`${name}.`),
+  )
+  return Math.max(min, ...own.map(([, capability]) => capability))
+}
+
+// The fixtures list the steps and parameters that each released agent accepts.
+it.each([1, 2])('STEP_CAPABILITIES lets through exactly what an agent of capability %i accepts', (level) => {
+  const file = new URL(`../../fixtures/released/steps-of-capability-${String(level)}.json`, import.meta.url)
+  const released = JSON.parse(readFileSync(file, 'utf8')) as Record<string, string>
+  const accepted = Object.entries(released).flatMap(([kind, paths]) =>
+    paths.split(' ').flatMap((path) => (path === '' ? [] : `${kind} ${path}`)),
+  )
+  const sent = (Object.keys(STEPS) as StepKind[]).flatMap((kind) =>
+    parameterPaths(STEPS[kind].params).flatMap((path) =>
+      minimumOf(kind, path) <= level ? `${kind} ${path}` : [],
+    ),
+  )
+  expect(sent.toSorted()).toEqual(accepted.toSorted())
+})
