@@ -6,6 +6,7 @@ import { homeAt } from '../../../packages/coordinator/src/home.ts'
 import type { Hub, HubSession } from '../../../packages/coordinator/src/hub/index.ts'
 import { createHandlers } from '../../../packages/coordinator/src/intake/handlers.ts'
 import { createSessionEvents } from '../../../packages/coordinator/src/intake/sessions.ts'
+import { endOrders } from '../../../packages/coordinator/src/loop/end-orders.ts'
 import { reconcile } from '../../../packages/coordinator/src/loop/reconcile.ts'
 import { insertApiToken } from '../../../packages/coordinator/src/store/api-tokens.ts'
 import { storeTold } from '../../../packages/coordinator/src/store-told.ts'
@@ -104,6 +105,7 @@ const openContext = async (inner: Inner): Promise<Opened | null> => {
     log,
     now: () => Math.floor(world.timeline.now() + ahead), // whole ms, as a real clock has them
     patienceMs: 0,
+    freeBytes: async () => 1e12,
     onCommit,
   }).catch((error: unknown) => {
     if (!inner.isDead) throw error
@@ -134,6 +136,7 @@ export const startCoordinator = async (options: CoordinatorOptions): Promise<Sim
     planSoon(inner, does, 0)
     options.world.timeline.after(TICK, tick)
     await does(() => storeTold(context))
+    await does(() => endOrders(context))
   }
   await tick()
   const lookAhead = async (): Promise<void> => {

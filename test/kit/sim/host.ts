@@ -17,6 +17,7 @@ import { changesOf, type Disk, putText, readsOf, textOf } from './disk.ts'
 import { hearsPeer, leaderOf, promote, reachesLeader, takeOut } from './etcd.ts'
 import { isApiReady } from './k3s.ts'
 import { askApi, runKubectl } from './kubectl.ts'
+import { uploadsOf } from './net.ts'
 import { beginReset, savedText } from './reset.ts'
 import { reload, showUnit, unitDo } from './systemd.ts'
 import type { Work } from './timeline.ts'
@@ -169,7 +170,7 @@ export const hostOf = ({ world, machine, caller }: SimHost): HostWriter => {
       kubectl: async (args) => runKubectl(world, { machine, by }, args),
       changeShared: nothing,
     },
-    net: { uploaded: nothing, download: nothing, upload: nothing },
+    net: { ...uploadsOf({ world, machine, caller }), download: nothing },
     pause: (ms) => world.timeline.pause(caller.work, ms, caller.signal),
   }
   return hostFrom(whileAlive(parts, caller))

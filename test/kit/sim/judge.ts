@@ -164,6 +164,7 @@ const JUDGES: { readonly [K in Deed['what']]: (inner: Inner, deed: Deed) => void
   remove: judgeRemove,
   stop: judgeStop,
   save: () => undefined,
+  upload: () => undefined,
   reset: judgeReset,
 }
 

@@ -1,10 +1,11 @@
 import { loseForGood, loseHost } from './agent.ts'
+import { checkBackupsArrive, checkOrdersEnd } from './aftermath.ts'
 import type { Trap } from './agent-state.ts'
 import { planFaults, planJumps, WINDOW } from './faults.ts'
 import { giveUp } from './give-up.ts'
 import { harm } from './harm.ts'
 import { differences } from './outcome.ts'
-import { runOf, sendPerson, wantsNothing } from './person.ts'
+import { type Person, runOf, sendPerson, wantsNothing } from './person.ts'
 import { createSite, type Site } from './site.ts'
 import type { Story } from './stories.ts'
 import { between, COORDINATOR, type Deed } from './world.ts'
@@ -141,6 +142,19 @@ const isWhole = ({ coordinator, world: { machines } }: Site): boolean => {
   return state?.kind === 'done' && left.every((id) => machines.some((one) => one.id === id && one.isGone))
 }
 
+/** Judges the cluster as the story leaves it. One with a host that never comes back is then deleted. */
+const faultsAtEnd = async (site: Site, person: Person): Promise<readonly string[]> => {
+  const isComplete = site.world.machines.every(({ isGone }) => !isGone)
+  const faults = isComplete ? differences(site, site.story) : harm(site)
+  site.disarm()
+  return [
+    ...faults,
+    ...(await checkBackupsArrive(site)),
+    ...(isComplete ? [] : await giveUp(site, person)),
+    ...(await checkOrdersEnd(site)),
+  ]
+}
+
 /** Lives through a story and judges it. */
 export const tellStory = async ({ template, story, seed, disturb = NOTHING }: Asked): Promise<Told> => {
   const site = await createSite({ template, story, seed })
@@ -171,8 +185,7 @@ export const tellStory = async ({ template, story, seed, disturb = NOTHING }: As
       ? []
       : [`after ${String(seconds)} s the run is still ${JSON.stringify(runOf(site.coordinator()))}`]
     if (isFound() || !isOver) return { ...told, faults: [...late, ...judge.faults] }
-    if (machines.every(({ isGone }) => !isGone)) return { ...told, faults: differences(site, story) }
-    return { ...told, faults: [...harm(site), ...(await giveUp(site, person))] }
+    return { ...told, faults: await faultsAtEnd(site, person) }
   } finally {
     await site.remove()
   }

@@ -106,6 +106,12 @@ describe('a host that never comes back', () => {
     })
   })
 
+  it('in the middle of an upload stops no backups', async () => {
+    const { faults, trace } = await told('rotate', 0, afterDeed('upload', 100, true))
+    expect(faults).toEqual([])
+    expect(trace.join('\n')).toMatch(/never comes back[^]*has uploaded a snapshot/)
+  })
+
   it('as a learner is taken out, and the next server joins', async () => {
     const { faults, trace, asked } = await told('three-and-one', 0, afterDeed('add', 100, true))
     expect(faults).toEqual([])

@@ -31,6 +31,8 @@ export type Site = {
   readonly trapCommit: (left: number) => void
   /** True while a trap waits for somebody to die in it. */
   readonly hasTrap: () => boolean
+  /** Takes away the traps that haven't been sprung. */
+  readonly disarm: () => void
   readonly remove: () => Promise<void>
 }
 
@@ -56,6 +58,7 @@ const machineFrom = (name: string, place: number, publicKey: Uint8Array): Machin
   for (const path of ['/etc/systemd/system', '/usr/local/bin', '/var/lib/drover/undo'])
     putText(disk, `${path}/.keep`, '')
   for (const [file, text] of Object.entries(BINARIES)) putText(disk, `${DROVER.importFolder}/${file}`, text)
+  putText(disk, '/etc/drover/agent.json', JSON.stringify({ urls: ['https://10.0.0.1:8443'] }))
   putText(
     disk,
     '/proc/net/route',
@@ -110,6 +113,10 @@ export const createSite = async (made: Made): Promise<Site> => {
     weather: { delay: 20, twice: 0, late: 0, slow: 1 },
     clock: { ahead: 0, served: 0 },
     deed: (deed) => judge.sees({ at: timeline.now(), ...deed }),
+    atCoordinator: async (work) => {
+      const { coordinator } = held
+      return coordinator === null ? null : coordinator.does(() => work(coordinator.context))
+    },
     note: (text) =>
       void held.trace.push(`${((timeline.now() - BEGIN) / 1000).toFixed(1).padStart(7)}  ${text}`),
   }
@@ -145,6 +152,10 @@ export const createSite = async (made: Made): Promise<Site> => {
     coordinator: () => held.coordinator,
     trapCommit: (left) => void (held.trap = left),
     hasTrap: () => held.trap > 0 || agents.some(({ trap }) => trap !== null),
+    disarm: () => {
+      held.trap = 0
+      for (const agent of agents) agent.trap = null
+    },
     remove: async () => {
       held.isRemoved = true
       await held.coordinator?.kill()

@@ -1,4 +1,5 @@
 import type { HostId } from '@drover/protocol'
+import type { Context } from '../../../packages/coordinator/src/context.ts'
 import type { EtcdMember } from '../etcd-model/member.ts'
 import type { Disk } from './disk.ts'
 import type { Timeline, Work } from './timeline.ts'
@@ -92,7 +93,17 @@ export type Machine = {
  */
 export type Deed = {
   readonly at: number
-  readonly what: 'initialise' | 'move' | 'serve' | 'add' | 'promote' | 'remove' | 'stop' | 'save' | 'reset'
+  readonly what:
+    | 'initialise'
+    | 'move'
+    | 'serve'
+    | 'add'
+    | 'promote'
+    | 'remove'
+    | 'stop'
+    | 'save'
+    | 'upload'
+    | 'reset'
   readonly machine: string
   readonly store: SimStore | null
   readonly by: string | null
@@ -121,6 +132,8 @@ export type SimWorld = {
   readonly clock: SimClock
   readonly deed: (deed: Omit<Deed, 'at'>) => void
   readonly note: (text: string) => void
+  /** Runs something in the coordinator; null where it is down or dies meanwhile. */
+  readonly atCoordinator: <T>(work: (context: Context) => Promise<T>) => Promise<T | null>
 }
 
 /** The name that the coordinator has on the net. */

@@ -1,6 +1,6 @@
 import { call } from '@drover/test/kit/coordinator/call.ts'
 import { orderCopy, snapshotOf } from '@drover/test/kit/coordinator/copy-order.ts'
-import { driveUntil, enrolLarge, LARGE, step } from '@drover/test/kit/coordinator/drive.ts'
+import { enrolLarge, LARGE, step } from '@drover/test/kit/coordinator/drive.ts'
 import {
   carryOutNew,
   connectHost,
@@ -118,6 +118,7 @@ describe('a restart on a server that is cut off', () => {
         detail: expect.stringContaining('may still be running'),
       }),
     )
+    await world.until('asking')
     const before = world.ledger()
     await api(`POST /api/v1/runs/${run}/retry`)
     for (let second = 0; second < 5; second += 1) await pass(0)
@@ -125,9 +126,7 @@ describe('a restart on a server that is cut off', () => {
 
     await connectHost(world.coordinator, host, world.site.nodes)
     expect(await stored(id)).toMatchObject({ state: { kind: 'done' } })
-    await driveUntil(world.coordinator, world.site, {
-      until: () => world.coordinator.context.world.runs.get('home')?.state.kind === 'done',
-    })
+    await world.until('done')
   })
 
   it('stops counting when the host is declared lost, and a result after that is still recorded', async () => {

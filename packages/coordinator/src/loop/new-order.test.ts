@@ -17,5 +17,5 @@ it('lets what restarts k3s expire soon: a host that gets it late is planned anew
       .filter((one) => one.kind === kind)
       .map(({ notAfter, createdAt }) => (notAfter - createdAt) / 60_000)
   expect(minutes('k3s.start')[0]).toBe(2)
-  expect(minutes('binary.install')[0]).toBe(24 * 60)
+  expect(minutes('binary.install')[0]).toBe(15)
 })
