@@ -41,6 +41,7 @@ const change = (changes: Changes): Promise<void> => commit(world.coordinator.con
 
 const CLUSTER = {
   name: 'home',
+  uid: 'home.1',
   revision: 1,
   spec: { snapshots: false },
   settled: { roles: {} },
@@ -99,6 +100,7 @@ const FORECAST = {
   created_by: 'me',
   approved_at: null,
   approved_by: null,
+  base: null,
 }
 
 /** What the world holds of what is stored. */

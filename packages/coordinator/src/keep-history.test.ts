@@ -21,7 +21,7 @@ type Made = { readonly cluster: string; readonly days: number; readonly isOpen?:
 const addPlan = (db: Db, id: string, { cluster, days }: Made): Promise<void> => {
   const at = NOW - days * DAY
   const row = { id, cluster, hash: 'f', bytes: Buffer.from('{}'), created_at: at, created_by: 'me' }
-  return insertForecast(db, { ...row, approved_at: null, approved_by: null })
+  return insertForecast(db, { ...row, approved_at: null, approved_by: null, base: null })
 }
 
 const orderOf = (id: string, { cluster, days, isOpen = false }: Made): OrderRow => ({
@@ -61,7 +61,14 @@ const addRun = async (db: Db, name: string, made: Made): Promise<void> => {
 }
 
 const addCluster = (db: Db, name: string): Promise<void> =>
-  writeCluster(db, { name, revision: 1, spec: {} as ClusterSpec, settled: {} as Settled, createdAt: 0 })
+  writeCluster(db, {
+    name,
+    uid: `${name}.1`,
+    revision: 1,
+    spec: {} as ClusterSpec,
+    settled: {} as Settled,
+    createdAt: 0,
+  })
 
 const ids = async (db: Db, table: 'run' | 'forecast' | 'orders' | 'request'): Promise<string[]> =>
   (await db.selectFrom(table).select('id').orderBy('id').execute()).map(({ id }) => id)

@@ -6,6 +6,9 @@ import { toBase32 } from '@drover/protocol/node'
 export const newId = (prefix: 'run' | 'ord' | 'req' | 'fc'): string =>
   `${prefix}-${toBase32(randomBytes(10))}`
 
+/** The UID of a new cluster. It begins with the name, because it may become the name of its backup folder. */
+export const newClusterUid = (name: string): string => `${name}.${toBase32(randomBytes(10))}`
+
 /** The identity of a host: `h-` and 16 base32 characters of the SHA-256 of its raw public key. */
 export const hostIdOf = (publicKey: Uint8Array): HostId =>
   `h-${toBase32(createHash('sha256').update(publicKey).digest().subarray(0, 10))}` as HostId

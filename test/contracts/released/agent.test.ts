@@ -14,13 +14,17 @@ import { unpack, VERSIONS } from './unpack.ts'
 
 /** What a host of a version was: how many orders its journals know, and whether it takes snapshots. */
 const HOSTS = [
-  { archive: 'node-1.tar.gz', orders: 22, schedules: 1 },
-  { archive: 'node-4.tar.gz', orders: 6, schedules: 0 },
+  { version: '0d90f54', archive: 'node-1.tar.gz', orders: 22, schedules: 1 },
+  { version: '0d90f54', archive: 'node-4.tar.gz', orders: 6, schedules: 0 },
+  { version: '3312bca9', archive: 'one.tar.gz', orders: 22, schedules: 1 },
+  { version: '3312bca9', archive: 'four.tar.gz', orders: 10, schedules: 0 },
 ] as const
 
-const cases = VERSIONS.flatMap((version) => HOSTS.map((host) => ({ ...host, version })))
+it('every released version has the data of a server and of an agent', () => {
+  expect(HOSTS.map(({ version }) => version)).toEqual(VERSIONS.flatMap((version) => [version, version]))
+})
 
-describe.each(cases)(
+describe.each(HOSTS)(
   'what the agent of $version stored ($archive)',
   ({ version, archive, orders, schedules }) => {
     const root = unpack(version, archive)

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { afterEach, describe, expect, it } from 'vitest'
 import type { HostId } from '@drover/protocol'
 import { rotate } from '../../../packages/coordinator/src/commands/rotate.ts'
-import { copyKeyOf } from '../../../packages/coordinator/src/copies/copy-keys.ts'
+import { copyKeyOf, copyKeys } from '../../../packages/coordinator/src/copies/copy-keys.ts'
 import { proveCopy } from '../../../packages/coordinator/src/copies/open-copy.ts'
 import { renewSeals } from '../../../packages/coordinator/src/copies/renew-seals.ts'
 import { homeAt } from '../../../packages/coordinator/src/home.ts'
@@ -23,6 +23,11 @@ afterEach(() => folders.splice(0).forEach((root) => rmSync(root, { recursive: tr
 
 type Answers = { readonly at: number; readonly answers: Readonly<Record<string, unknown>> }
 
+const BACKUPS: Readonly<Record<string, readonly string[]>> = {
+  '0d90f54': ['before-etcd-1 alone', 'manual-3astyz6x6jzhtqms asked', 'restored-2 alone'],
+  '3312bca9': ['manual-un34tfcejxp5gflv asked'],
+}
+
 describe.each(VERSIONS)('what the coordinator of %s stored', (version) => {
   it('opens whole: each route answers as it did then', async () => {
     const { at, answers } = JSON.parse(
@@ -41,19 +46,34 @@ describe.each(VERSIONS)('what the coordinator of %s stored', (version) => {
     await coordinator.stop()
   })
 
-  it('keeps its copies of snapshots: each is known by who brought it, opens, and gets a key of its own', async () => {
+  it('keeps its backups: each is known by the host that sent it, and opens', async () => {
     const root = join(opened(version, 'coordinator-home.tar.gz'), 'coordinator')
     const coordinator = await startTestCoordinator({ root })
     const { context } = coordinator
     const copies = [...context.world.copies.values()]
-    expect(copies.map(({ snapshot, word }) => `${snapshot.name} ${word}`).toSorted()).toEqual([
-      'before-etcd-1 alone',
-      'manual-3astyz6x6jzhtqms asked',
-      'restored-2 alone',
-    ])
-    expect(copies.map(({ from }) => from).filter((from) => !context.world.hosts.has(from as HostId))).toEqual(
-      [],
+    expect(copies.map(({ snapshot, word }) => `${snapshot.name} ${word}`).toSorted()).toEqual(
+      BACKUPS[version],
     )
+    for (const { snapshot, from } of copies) {
+      expect(context.world.hosts.has(from as HostId)).toBe(true)
+      await proveCopy(
+        await context.copies.read(snapshot, 'whole'),
+        await copyKeys(context, snapshot),
+        snapshot,
+      )
+    }
+    await coordinator.stop()
+  })
+})
+
+describe('what only the coordinator of 0d90f54 stored', () => {
+  const version = '0d90f54'
+
+  it('gives each backup a key of its own', async () => {
+    const root = join(opened(version, 'coordinator-home.tar.gz'), 'coordinator')
+    const coordinator = await startTestCoordinator({ root })
+    const { context } = coordinator
+    const copies = [...context.world.copies.values()]
     expect(await renewSeals(context, new AbortController().signal)).toBe(copies.length)
     for (const { snapshot } of copies)
       await proveCopy(

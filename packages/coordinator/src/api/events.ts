@@ -3,7 +3,7 @@ import { type Event, EventSeqSchema } from '@drover/protocol'
 import type { Context } from '../context.ts'
 import { readEvents } from '../store/events.ts'
 import type { Handlers } from './types.ts'
-import { maySee } from './within.ts'
+import { maySee, resumeAfter } from './within.ts'
 
 const BEAT = 15_000
 const PAGE = 1000
@@ -14,9 +14,10 @@ export const events: Handlers<'event'> = {
   'event.follow': async (context, request, reply) => {
     const { query, headers } = request
     const after = query.after ?? EventSeqSchema.safeParse(headers['last-event-id']).data
+    const from = after === undefined ? null : await resumeAfter(context, request, Number(after))
     reply.hijack()
     const reader = { raw: reply.raw, sees: (event: Event) => maySee(context, request, event) }
-    await stream(context, reader, after === undefined ? null : Number(after))
+    await stream(context, reader, from)
     return reply
   },
 }

@@ -1,11 +1,8 @@
 import type { FastifyRequest } from 'fastify'
 import { DroverError, type Event, type Subject } from '@drover/protocol'
 import type { Context } from '../context.ts'
-import { readApiToken } from '../store/api-tokens.ts'
-import { readForecast } from '../store/forecasts.ts'
-import { readJoinToken } from '../store/join-tokens.ts'
-import { readRequest } from '../store/requests.ts'
-import { readRun } from '../store/runs.ts'
+import { readOwner } from '../store/cluster-identities.ts'
+import { readFirstEvent } from '../store/events.ts'
 import { clusterOf, hostByName } from '../world/world.ts'
 
 // A token for one cluster is held to it here alone, by what the table says that a route is about.
@@ -17,17 +14,18 @@ const ofHost: Find = ({ world }, name) => {
   const host = hostByName(world, name)
   return { cluster: host === null ? null : (clusterOf(world, host.id)?.name ?? null) }
 }
-const ofToken: Find = async ({ db }, id) => (await readApiToken(db, id)) ?? readJoinToken(db, id)
+const ofToken: Find = async ({ db }, id) =>
+  (await readOwner(db, 'api_token', id)) ?? readOwner(db, 'join_token', id)
 
 const never: Find = () => null
 
-/** Which cluster a thing belongs to, by what a path calls it. */
+/** Which cluster a thing belongs to, by what a path calls it. An earlier cluster of a name is no owner. */
 const NAMED: { readonly [S in Exclude<Subject, 'caller' | 'site'>]: Find } = {
   cluster: (_context, cluster) => ({ cluster }),
   host: ofHost,
-  run: ({ db }, id) => readRun(db, id),
-  forecast: ({ db }, id) => readForecast(db, id),
-  request: ({ db }, id) => readRequest(db, id),
+  run: ({ db }, id) => readOwner(db, 'run', id),
+  forecast: ({ db }, id) => readOwner(db, 'forecast', id),
+  request: ({ db }, id) => readOwner(db, 'request', id),
   token: ofToken,
   access: ofToken,
   // no path names one
@@ -47,7 +45,7 @@ const ownerOf = async (
   { cluster = null, name, id }: Item,
 ): Promise<Owner> => {
   if (about === 'cluster') return { cluster: name ?? null }
-  return about === 'token' ? ofToken(context, id ?? '') : { cluster }
+  return about === 'token' || about === 'access' ? ofToken(context, id ?? '') : { cluster }
 }
 
 const placeIn = ({ params }: FastifyRequest): string | undefined => {
@@ -103,3 +101,11 @@ export const maySee = (context: Context, { principal }: FastifyRequest, event: E
   const owner = event.cluster ?? (host === null ? null : clusterOf(context.world, host.id)?.name)
   return owner === principal.cluster
 }
+
+/** The event after which a stream resumes: a token for one cluster gets none of its predecessors' events. */
+export const resumeAfter = async (
+  { db }: Context,
+  { principal }: FastifyRequest,
+  after: number,
+): Promise<number> =>
+  principal.cluster === null ? after : Math.max(after, (await readFirstEvent(db, principal.cluster)) - 1)

@@ -6,7 +6,7 @@ import { approvedKey } from '../core/loop/allowed.ts'
 import { forecast } from '../core/loop/forecast.ts'
 import { needsApproval } from '../core/planner/requests.ts'
 import { keptRun } from '../core/run/run.ts'
-import { newId } from '../new-id.ts'
+import { newClusterUid, newId } from '../new-id.ts'
 import type { Changes } from '../store/changes.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import { readNote } from '../store/forecast-notes.ts'
@@ -71,6 +71,7 @@ const approvedCluster = ({ world, now }: Context, content: Forecast): ClusterRow
   const isSameSpec = before !== undefined && isDeepStrictEqual(before.spec, content.spec)
   return {
     name: content.cluster,
+    uid: before?.uid ?? newClusterUid(content.cluster),
     revision: (before?.revision ?? 0) + (content.requests.length > 0 && isSameSpec ? 0 : 1),
     spec: content.spec,
     settled: content.settled,

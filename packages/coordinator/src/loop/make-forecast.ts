@@ -224,6 +224,7 @@ const store = async (context: Context, content: Forecast, by: string): Promise<S
     created_by: by,
     approved_at: null,
     approved_by: null,
+    base: null,
     quiet: isQuiet(context.world, content) ? 1 : 0,
   }
   await insertForecast(context.db, row)

@@ -17,10 +17,10 @@ const requestsOf = async ({ db }: Context, { requests }: Forecast): Promise<read
 /** The cluster as a plan found it: as it is, or as the plan that was approved before this one left it. */
 const foundBy = async (
   context: Context,
-  { cluster, approved_at: before }: ForecastRow,
+  { cluster, cluster_uid: uid, approved_at: before }: ForecastRow,
 ): Promise<Outlined['found']> => {
   if (before === null) return context.world.clusters.get(cluster) ?? null
-  const [id = ''] = await readForecastIds(context.db, { cluster, isApproved: true, before, limit: 1 })
+  const [id = ''] = await readForecastIds(context.db, { cluster, uid, isApproved: true, before, limit: 1 })
   const row = await readForecast(context.db, id)
   if (row === null) return null
   const content = readContent(row)

@@ -27,7 +27,11 @@ const show = (spec: ReturnType<typeof buildSpec>, from?: string) => {
     const host = { id, name: `node-${String(index)}`, facts: { value: { facts, cluster: null }, seenAt: 5 } }
     world.hosts.set(id, host as never)
   }
-  const shown = showPorts(world, { name: 'home', revision: 1, createdAt: 0, spec, settled }, from)
+  const shown = showPorts(
+    world,
+    { name: 'home', uid: 'home.1', revision: 1, createdAt: 0, spec, settled },
+    from,
+  )
   const lines = shown.openings.map(
     ({ on, ports, proto, from: who, for: why, hosts: all, inForce }) =>
       `${on} ${ports.join(',')}/${proto} ${who}: ${why} (${String(inForce)}/${String(all)})`,

@@ -1,5 +1,8 @@
 import { auditDigest, type AuditEntry, type Time } from '@drover/protocol'
+import type { Expression, ExpressionBuilder, SqlBool } from 'kysely'
+import { firstLineOf, latestUid } from './cluster-identities.ts'
 import type { Db } from './db.ts'
+import type { Schema } from './schema.ts'
 import { transact } from './transact.ts'
 
 /** A line before it has its place in the chain. */
@@ -47,6 +50,13 @@ export type LogWanted = {
   readonly limit: number
 }
 
+/** Leaves out the lines of earlier clusters of this name. A cluster's first plan is older than the cluster. */
+const isOwnLine = (by: ExpressionBuilder<Schema, 'audit'>, cluster: string): Expression<SqlBool> =>
+  by.or([
+    by('seq', '>=', firstLineOf(cluster, 'first_audit')),
+    by('plan', 'in', by.selectFrom('forecast').select('id').where('cluster_uid', '=', latestUid(cluster))),
+  ])
+
 /** One line for each request, newest first: how it ended or, where that isn't known, that it was asked for. */
 export const readDeeds = (db: Db, { before, cluster, host, limit }: LogWanted): Promise<AuditEntry[]> =>
   db
@@ -56,7 +66,9 @@ export const readDeeds = (db: Db, { before, cluster, host, limit }: LogWanted): 
     .where((by) =>
       by.not(by.exists(by.selectFrom('audit as end').select('end.seq').whereRef('end.of', '=', 'audit.seq'))),
     )
-    .$if(cluster !== null, (query) => query.where('cluster', '=', cluster))
+    .$if(cluster !== null, (query) =>
+      query.where('cluster', '=', cluster).where((by) => isOwnLine(by, cluster ?? '')),
+    )
     .$if(host !== null, (query) => query.where('on', '=', host).where('what', 'like', 'host.%'))
     .orderBy('seq', 'desc')
     .limit(limit)

@@ -1,10 +1,13 @@
 import type { ClusterSpec, Settled, Time } from '@drover/protocol'
+import { beginIdentity, endIdentity } from './cluster-identities.ts'
 import { type Db, fromColumn } from './db.ts'
 import { secretId, SNAPSHOT_KEY } from './secrets.ts'
 
 /** What is stored of a cluster: the approved spec and the settled choices. */
 export type ClusterRow = {
   readonly name: string
+  /** Tells it from other clusters that had or will have its name. It is never sent to hosts or clients. */
+  readonly uid: string
   readonly revision: number
   readonly spec: ClusterSpec
   readonly settled: Settled
@@ -21,6 +24,7 @@ export const withLaterFields = (spec: ClusterSpec): ClusterSpec => ({
 export const readClusters = async (db: Db): Promise<ClusterRow[]> =>
   (await db.selectFrom('cluster').selectAll().execute()).map((row) => ({
     name: row.name,
+    uid: row.uid,
     revision: row.revision,
     spec: withLaterFields(fromColumn<ClusterSpec>(row.spec)),
     settled: fromColumn<Settled>(row.settled),
@@ -31,11 +35,13 @@ export const readClusters = async (db: Db): Promise<ClusterRow[]> =>
 export const writeCluster = async (db: Db, row: ClusterRow): Promise<void> => {
   const columns = {
     name: row.name,
+    uid: row.uid,
     revision: row.revision,
     spec: JSON.stringify(row.spec),
     settled: JSON.stringify(row.settled),
     created_at: row.createdAt,
   }
+  await beginIdentity(db, row)
   await db
     .insertInto('cluster')
     .values(columns)
@@ -48,6 +54,7 @@ export const writeCluster = async (db: Db, row: ClusterRow): Promise<void> => {
  * stay too.
  */
 export const deleteCluster = async (db: Db, name: string): Promise<void> => {
+  await endIdentity(db, name)
   await db.deleteFrom('cluster').where('name', '=', name).execute()
   await db
     .deleteFrom('secret')

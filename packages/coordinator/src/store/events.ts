@@ -1,5 +1,6 @@
 import type { Event, Said, Time } from '@drover/protocol'
 import type { LogWanted } from './audit.ts'
+import { firstLineOf } from './cluster-identities.ts'
 import { type Db, fromColumn } from './db.ts'
 
 /** What happened, before it has a number. */
@@ -34,6 +35,10 @@ export const appendEvent = async (db: Db, event: NewEvent): Promise<Event> => {
   return { seq, ...row, said: event.said }
 }
 
+/** The number of the first event of the cluster with this name; those before are of its predecessors. */
+export const readFirstEvent = async (db: Db, cluster: string): Promise<number> =>
+  (await db.selectNoFrom(firstLineOf(cluster, 'first_event').as('seq')).executeTakeFirstOrThrow()).seq
+
 /** Events after `seq`, oldest first, at most `limit`. */
 export const readEvents = async (db: Db, after: number, limit: number): Promise<Event[]> => {
   const rows = await db
@@ -43,7 +48,14 @@ export const readEvents = async (db: Db, after: number, limit: number): Promise<
     .orderBy('seq')
     .limit(limit)
     .execute()
-  return rows.map((row) => ({ ...row, said: fromColumn<Said>(row.said) }))
+  return rows.map((row) => ({
+    seq: row.seq,
+    at: row.at,
+    cluster: row.cluster,
+    host: row.host,
+    run: row.run,
+    said: fromColumn<Said>(row.said),
+  }))
 }
 
 /** The number of the newest event, 0 where there is none. */
@@ -66,13 +78,25 @@ export const readEventsBack = async (
     .selectAll()
     .where('seq', '<', before)
     .$if(cluster !== null, (query) =>
-      query.where((by) =>
-        by.or([by('cluster', '=', cluster), by.and([by('cluster', 'is', null), by('host', 'in', members)])]),
-      ),
+      query
+        .where('seq', '>=', firstLineOf(cluster ?? '', 'first_event'))
+        .where((by) =>
+          by.or([
+            by('cluster', '=', cluster),
+            by.and([by('cluster', 'is', null), by('host', 'in', members)]),
+          ]),
+        ),
     )
     .$if(host !== null, (query) => query.where('host', '=', host))
     .orderBy('seq', 'desc')
     .limit(limit)
     .execute()
-  return rows.map((row) => ({ ...row, said: fromColumn<Said>(row.said) }))
+  return rows.map((row) => ({
+    seq: row.seq,
+    at: row.at,
+    cluster: row.cluster,
+    host: row.host,
+    run: row.run,
+    said: fromColumn<Said>(row.said),
+  }))
 }

@@ -1,11 +1,15 @@
 import { gunzipSync, gzipSync } from 'node:zlib'
 import { DroverError, type Forecast } from '@drover/protocol'
 import { sql } from 'kysely'
+import { isOfLatest } from './cluster-identities.ts'
 import type { Db } from './db.ts'
 import type { Schema } from './schema.ts'
 
 /** A stored forecast: its exact bytes and their SHA-256. */
-export type ForecastRow = Schema['forecast']
+export type ForecastRow = Omit<Schema['forecast'], 'base_revision'> & {
+  /** The revision of its cluster that it was made from; null: none was recorded. */
+  readonly base: string | null
+}
 
 /** Forecasts say the same for each host: packed they take a fifth, and those of many hosts less. */
 const PACKED_FROM = 1_000
@@ -13,12 +17,16 @@ const PACKED_FROM = 1_000
 /** The order in which they were made: two may have the same time, and a clock may be set back. */
 const MADE = sql`forecast.rowid`
 
-const pack = (row: ForecastRow): ForecastRow =>
-  row.bytes.length < PACKED_FROM ? row : { ...row, bytes: gzipSync(row.bytes) }
+const pack = ({ base, bytes, ...row }: ForecastRow): Schema['forecast'] => ({
+  ...row,
+  base_revision: base,
+  bytes: bytes.length < PACKED_FROM ? bytes : gzipSync(bytes),
+})
 /** A forecast is JSON, which never begins as gzip does. */
-const unpack = (row: ForecastRow | undefined): ForecastRow | null => {
-  if (row === undefined) return null
-  return row.bytes[0] === 0x1f ? { ...row, bytes: gunzipSync(row.bytes) } : row
+const unpack = (stored: Schema['forecast'] | undefined): ForecastRow | null => {
+  if (stored === undefined) return null
+  const { base_revision: base, bytes, ...row } = stored
+  return { ...row, base, bytes: bytes[0] === 0x1f ? gunzipSync(bytes) : bytes }
 }
 
 /** Stores a forecast. */
@@ -90,6 +98,8 @@ export const approveForecast = async (db: Db, approval: Approval): Promise<void>
 /** Which plans: of one cluster or of all, only approved ones, only from before a time, how many. */
 export type ForecastsWanted = {
   readonly cluster: string | null
+  /** Which cluster of that name; by default the one that has it, or had it last. */
+  readonly uid?: string | null | undefined
   readonly isApproved: boolean
   readonly before?: number
   readonly limit: number
@@ -97,13 +107,15 @@ export type ForecastsWanted = {
 
 /** Their ids, newest first; approved ones by the time of that. */
 export const readForecastIds = async (db: Db, wanted: ForecastsWanted): Promise<readonly string[]> => {
-  const { cluster, isApproved, before = Number.MAX_SAFE_INTEGER, limit } = wanted
+  const { cluster, uid = null, isApproved, before = Number.MAX_SAFE_INTEGER, limit } = wanted
   const time = isApproved ? 'approved_at' : 'created_at'
   const rows = await db
     .selectFrom('forecast')
     .select('id')
     .where(time, '<', before)
     .$if(cluster !== null, (query) => query.where('cluster', '=', cluster ?? ''))
+    .$if(cluster !== null && uid === null, (query) => query.where(isOfLatest('forecast')))
+    .$if(uid !== null, (query) => query.where('cluster_uid', '=', uid))
     .$if(isApproved, (query) => query.orderBy(time, 'desc'))
     .orderBy(MADE, 'desc')
     .limit(limit)

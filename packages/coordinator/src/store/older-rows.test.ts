@@ -46,6 +46,13 @@ it.each([
 it('a spec that was approved before there were schedules has none', async () => {
   const { db } = world.coordinator.context
   const spec = { cluster: 'home' } as unknown as ClusterSpec
-  await writeCluster(db, { name: 'home', revision: 1, spec, settled: {} as Settled, createdAt: 0 })
+  await writeCluster(db, {
+    name: 'home',
+    uid: 'home.1',
+    revision: 1,
+    spec,
+    settled: {} as Settled,
+    createdAt: 0,
+  })
   expect((await readClusters(db)).map((row) => row.spec.snapshots)).toEqual([false])
 })

@@ -1,5 +1,6 @@
 import type { HostId, StepClass, Time } from '@drover/protocol'
 import type { OrderState } from '../core/run/order.ts'
+import { isOfLatest } from './cluster-identities.ts'
 import { type Db, fromColumn } from './db.ts'
 import type { Schema } from './schema.ts'
 
@@ -55,13 +56,15 @@ export const readOrder = async (db: Db, id: string): Promise<OrderRow | null> =>
   return row === undefined ? null : fromOrderRow(row)
 }
 
-/** Orders that have not ended, or ended after `since`. */
+/** Orders that have not ended, or ended after `since` and aren't of an earlier cluster of their name. */
 export const readRecentOrders = async (db: Db, since: Time): Promise<OrderRow[]> =>
   (
     await db
       .selectFrom('orders')
       .selectAll()
-      .where((by) => by.or([by('ended_at', 'is', null), by('ended_at', '>', since)]))
+      .where((by) =>
+        by.or([by('ended_at', 'is', null), by.and([by('ended_at', '>', since), isOfLatest('orders')])]),
+      )
       .orderBy('created_at')
       .orderBy('id')
       .execute()

@@ -1,4 +1,5 @@
 import { type Json, type Request, type RequestId, REQUESTS, type Time } from '@drover/protocol'
+import { isOfLatest } from './cluster-identities.ts'
 import { type Db, fromColumn } from './db.ts'
 import type { Schema } from './schema.ts'
 
@@ -46,6 +47,7 @@ export const readKnownRequests = async (
     .selectFrom('request')
     .select('id')
     .where('cluster', '=', about.cluster)
+    .where(isOfLatest('request'))
     .where('kind', '=', about.kind)
     .where('id', 'in', about.ids)
     .execute()
@@ -61,6 +63,7 @@ export const readServed = async (
     .selectFrom('request')
     .selectAll()
     .where('cluster', '=', cluster)
+    .where(isOfLatest('request'))
     .where('kind', '=', kind)
     .where('state', '=', 'done')
     .where('asked_at', '>', since)

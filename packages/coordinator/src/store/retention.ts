@@ -1,6 +1,7 @@
 import { AUDIT_DAYS } from '@drover/protocol'
 import { type ExpressionBuilder, type ExpressionWrapper, sql, type SqlBool } from 'kysely'
 import { forgetAudit } from './audit.ts'
+import { isOfLatest } from './cluster-identities.ts'
 import type { Db } from './db.ts'
 import type { Schema } from './schema.ts'
 
@@ -107,7 +108,11 @@ const forgetRequests: Kept['forget'] = async (db, before, most) => {
     .where('asked_at', '<', before)
     .where('state', '!=', 'open')
     .where((by) =>
-      by.or([by('kind', '!=', 'snapshot'), by('cluster', 'not in', by.selectFrom('cluster').select('name'))]),
+      by.or([
+        by('kind', '!=', 'snapshot'),
+        by('cluster', 'not in', by.selectFrom('cluster').select('name')),
+        by.not(isOfLatest('request')),
+      ]),
     )
     .limit(most)
   return countOf(await db.deleteFrom('request').where('id', 'in', old).executeTakeFirst())

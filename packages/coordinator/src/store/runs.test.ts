@@ -16,9 +16,11 @@ const FORECAST = {
   created_by: 'me',
   approved_at: null,
   approved_by: null,
+  base: 'home.1/3',
 }
 const CLUSTER: ClusterRow = {
   name: 'home',
+  uid: 'home.1',
   revision: 1,
   spec: {} as ClusterSpec,
   settled: {} as Settled,
@@ -52,6 +54,8 @@ describe('forecasts and runs', () => {
       ...FORECAST,
       approved_at: 2,
       approved_by: 'me',
+      cluster_uid: 'home.1',
+      json_version: 1,
       quiet: 0,
     })
     expect([...(await readPendingForecasts(db, 'home'))]).toEqual([])

@@ -1,4 +1,5 @@
 import type { Run, Time } from '@drover/protocol'
+import { isOfLatest } from './cluster-identities.ts'
 import { type Db, fromColumn } from './db.ts'
 import type { Schema } from './schema.ts'
 
@@ -55,7 +56,7 @@ export const readRuns = async (
   { cluster = null, before = null, limit = MOST }: RunsWanted = {},
 ): Promise<RunRow[]> => {
   let query = db.selectFrom('run').selectAll()
-  if (cluster !== null) query = query.where('cluster', '=', cluster)
+  if (cluster !== null) query = query.where('cluster', '=', cluster).where(isOfLatest('run'))
   if (before !== null)
     query = query.where((by) =>
       by(by.refTuple('started_at', 'id'), '<', by.tuple(before.startedAt, before.id)),
@@ -75,6 +76,7 @@ export const readLastRuns = async (db: Db): Promise<RunRow[]> => {
         .over((by) => by.partitionBy('cluster').orderBy('ended_at', (ended) => ended.desc().nullsFirst()))
         .as('place'),
     )
+    .where((by) => by.or([by('ended_at', 'is', null), isOfLatest('run')]))
   return (await db.selectFrom(placed.as('placed')).selectAll().where('place', '=', 1).execute()).map(fromRow)
 }
 

@@ -2,6 +2,8 @@ import type { ApiRole, AuditEntry, Request } from '@drover/protocol'
 import type { Generated } from 'kysely'
 
 type Json = string
+/** The UID of the cluster that `cluster` names. A trigger fills it; null: none, or it isn't created yet. */
+type Owned = { cluster_uid?: string | null | undefined }
 type Hosts = {
   id: string
   name: string
@@ -85,12 +87,21 @@ type Requests = {
 export type Schema = {
   setting: { key: string; value: Json }
   host: Hosts
-  join_token: JoinTokens
+  join_token: JoinTokens & Owned
   token_spend: { token_id: string; host_id: string; at: number }
-  api_token: ApiTokens
-  cluster: { name: string; revision: number; spec: Json; settled: Json; created_at: number }
+  api_token: ApiTokens & Owned
+  cluster: { name: string; uid: string; revision: number; spec: Json; settled: Json; created_at: number }
+  /** Every cluster that exists or has existed, and the first event and audit line that are its own. */
+  cluster_identity: {
+    seq: Generated<number>
+    uid: string
+    name: string
+    deleted_at: number | null
+    first_event: Generated<number>
+    first_audit: Generated<number>
+  }
   secret: { id: string; boxed: Buffer; created_at: number }
-  forecast: {
+  forecast: Owned & {
     id: string
     cluster: string
     hash: string
@@ -101,8 +112,9 @@ export type Schema = {
     approved_by: string | null
     /** 1: nothing would change by it, so that nobody has to approve it. */
     quiet?: 0 | 1 | undefined
+    base_revision: string | null
   }
-  run: {
+  run: Owned & {
     id: string
     cluster: string
     forecast_id: string
@@ -113,8 +125,8 @@ export type Schema = {
     ended_at: number | null
     planned: number | null
   }
-  orders: Orders
-  request: Requests
+  orders: Orders & Owned
+  request: Requests & Owned
   wait: { cluster: string; key: string; since: number }
   fence: { resource: string; value: number }
   artifact: {

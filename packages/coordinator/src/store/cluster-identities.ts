@@ -1,0 +1,96 @@
+import type { Time } from '@drover/protocol'
+import { type RawBuilder, sql } from 'kysely'
+import type { Db } from './db.ts'
+
+/** A cluster that exists or has existed. Several can have had one name, one after the other. */
+export type ClusterIdentity = {
+  readonly uid: string
+  readonly name: string
+  /** Null while it exists. */
+  readonly deletedAt: Time | null
+}
+
+/** All clusters that exist or have existed, oldest first. */
+export const readIdentities = (db: Db): Promise<ClusterIdentity[]> =>
+  db
+    .selectFrom('cluster_identity')
+    .select(['uid', 'name', 'deleted_at as deletedAt'])
+    .orderBy('seq')
+    .execute()
+
+const ofLatest = <T>(column: string, name: unknown): RawBuilder<T> =>
+  sql<T>`(SELECT ${sql.ref(column)} FROM cluster_identity WHERE name = ${name} ORDER BY seq DESC LIMIT 1)`
+
+/** The UID of the cluster that has this name, or had it last. */
+export const latestUid = (name: string): RawBuilder<string> => ofLatest('uid', name)
+
+/** The number of the first event or audit line of the cluster that has this name, or had it last. */
+export const firstLineOf = (name: string, column: 'first_event' | 'first_audit'): RawBuilder<number> =>
+  sql<number>`coalesce(${ofLatest(column, name)}, 0)`
+
+/** The tables whose rows belong to one cluster by its UID. */
+export type OwnedTable = 'forecast' | 'run' | 'orders' | 'request' | 'api_token' | 'join_token'
+
+/** A condition that holds unless the row is of a deleted cluster whose name another cluster has taken since. */
+export const isOfLatest = (table: OwnedTable): RawBuilder<boolean> =>
+  sql<boolean>`coalesce(${sql.ref(`${table}.cluster_uid`)} = ${ofLatest('uid', sql.ref(`${table}.cluster`))}, TRUE)`
+
+/** The name of a row's cluster; null if there is no such row, or if it is of an earlier cluster of that name. */
+export const readOwner = async (
+  db: Db,
+  table: OwnedTable,
+  id: string,
+): Promise<{ readonly cluster: string | null } | null> =>
+  (await db
+    .selectFrom(table)
+    .select('cluster')
+    .where('id', '=', id)
+    .where(isOfLatest(table))
+    .executeTakeFirst()) ?? null
+
+const nextLine = (table: 'event' | 'audit'): RawBuilder<number> =>
+  sql<number>`(SELECT coalesce(max(seq), 0) + 1 FROM ${sql.table(table)})`
+
+/**
+ * Records a cluster the first time that it is stored. It takes over the plans and tokens that were made for
+ * its name in advance, and no token of a predecessor stays valid.
+ */
+export const beginIdentity = async (
+  db: Db,
+  { uid, name, createdAt }: { readonly uid: string; readonly name: string; readonly createdAt: Time },
+): Promise<void> => {
+  const known = await db.selectFrom('cluster_identity').select('uid').where('name', '=', name).execute()
+  if (known.some((one) => one.uid === uid)) return
+  const logs = known.length === 0 ? {} : { first_event: nextLine('event'), first_audit: nextLine('audit') }
+  await db
+    .insertInto('cluster_identity')
+    .values({ uid, name, ...logs })
+    .execute()
+  for (const table of ['forecast', 'api_token', 'join_token'] as const)
+    await db
+      .updateTable(table)
+      .set({ cluster_uid: uid })
+      .where('cluster', '=', name)
+      .where('cluster_uid', 'is', null)
+      .execute()
+  await db
+    .updateTable('api_token')
+    .set({ revoked_at: createdAt })
+    .where('cluster', '=', name)
+    .where('cluster_uid', '!=', uid)
+    .where('revoked_at', 'is', null)
+    .execute()
+}
+
+/** Records that the cluster of this name was deleted by its last run, and revokes its join tokens. */
+export const endIdentity = async (db: Db, name: string): Promise<void> => {
+  const uid = latestUid(name)
+  const at = sql<number>`(SELECT coalesce(max(ended_at), 0) FROM run WHERE cluster = ${name})`
+  await db.updateTable('cluster_identity').set({ deleted_at: at }).where('uid', '=', uid).execute()
+  await db
+    .updateTable('join_token')
+    .set({ revoked_at: at })
+    .where('cluster_uid', '=', uid)
+    .where('revoked_at', 'is', null)
+    .execute()
+}
