@@ -56,3 +56,9 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Messages to {{ $labels.receiver }} don't arrive. Run drover notify test {{ $labels.receiver }}."
+      - alert: DroverTaskFailing
+        expr: drover_task_failing > 0
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "The background task {{ $labels.task }} keeps failing. Run drover get tasks."

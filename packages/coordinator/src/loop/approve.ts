@@ -14,6 +14,7 @@ import { type ForecastRow, readRunOfForecast, stepsIn } from '../store/forecasts
 import type { RequestRow } from '../store/requests.ts'
 import type { RunRow } from '../store/runs.ts'
 import { secretId } from '../store/secrets.ts'
+import { isOutOfDate } from '../world/plan-base.ts'
 import { forgetTrials } from '../world/trial.ts'
 import { clusterOf, openRequests } from '../world/world.ts'
 import { tokensFor } from './cluster-tokens.ts'
@@ -36,6 +37,7 @@ export const approve = (
     await refuseDecided(context, row.id)
     const content = readContent(row)
     refuseFatal(content)
+    refuseOutOfDate(context, row)
     refuseTaken(context, content)
     refuseStale(context, content)
     const { run, replaced, changes } = await changesOf(context, { row, content, by })
@@ -73,6 +75,7 @@ const approvedCluster = ({ world, now }: Context, content: Forecast): ClusterRow
     name: content.cluster,
     uid: before?.uid ?? newClusterUid(content.cluster),
     revision: (before?.revision ?? 0) + (content.requests.length > 0 && isSameSpec ? 0 : 1),
+    generation: (before?.generation ?? 0) + 1,
     spec: content.spec,
     settled: content.settled,
     createdAt: before?.createdAt ?? now(),
@@ -138,6 +141,18 @@ const refuseFatal = (content: Forecast): void => {
       'forecast.fatal',
       `the plan has ${String(fatal)} ${fatal === 1 ? 'error' : 'errors'}`,
     )
+}
+
+/** The compare of a compare-and-swap: the commit that follows in the same turn raises the generation. */
+const refuseOutOfDate = ({ world }: Context, row: ForecastRow): void => {
+  if (!isOutOfDate(world, row)) return
+  const run = world.runs.get(row.cluster)
+  throw new DroverError(
+    'forecast.stale',
+    run === undefined
+      ? `cluster ${row.cluster} has changed since this plan was made`
+      : `${run.approvedBy} has approved another plan for ${row.cluster} since this one was made (run ${run.id})`,
+  )
 }
 
 const refuseTaken = (context: Context, content: Forecast): void => {

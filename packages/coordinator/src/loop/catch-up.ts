@@ -43,9 +43,9 @@ const settle = (context: Context, run: RunRow, back: readonly HostId[]): Promise
     context.world.known.steps.delete(run.id)
   })
 
-const predict = async (context: Context, { name, spec, settled }: ClusterRow): Promise<StoredForecast> => {
-  await awaitOrders(context, name)
-  return forecastRequest(context, { cluster: name, spec, settled, requests: [], by: BY })
+const predict = async (context: Context, cluster: ClusterRow): Promise<StoredForecast> => {
+  await awaitOrders(context, cluster.name)
+  return forecastRequest(context, { cluster, requests: [], by: BY })
 }
 
 /** Whether a host is back that the cluster's last run ended without. */

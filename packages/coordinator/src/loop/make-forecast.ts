@@ -22,7 +22,7 @@ import { settle, type SettleResult } from '../core/planner/settle/settle.ts'
 import type { Caller } from '../core/planner/settle/settle-input.ts'
 import { newId } from '../new-id.ts'
 import { isQuiet } from '../world/is-quiet.ts'
-import { withLaterFields } from '../store/clusters.ts'
+import { baseOf, type ClusterRow, withLaterFields } from '../store/clusters.ts'
 import { type ForecastRow, insertForecast } from '../store/forecasts.ts'
 import { openOrders } from '../world/world.ts'
 import { unmapped } from '../unmapped.ts'
@@ -39,6 +39,8 @@ export type Among = 'all' | 'members'
 export type ForecastAsked = {
   readonly spec: ClusterSpec
   readonly by: string
+  /** The cluster that the spec was taken from, as it was then; by default, the cluster as it is now. */
+  readonly base?: ClusterRow
   readonly from?: string
   readonly among?: Among
   /** The k3s that runs on its hosts is to be taken over. */
@@ -104,8 +106,9 @@ export const makeForecast = async (
   about: ForecastAsked,
   previous?: Settled,
 ): Promise<StoredForecast> => {
+  const base = about.base ?? context.world.clusters.get(about.spec.cluster)
   const { input, settled, runnersUp, findings } = await settleNow(context, about, previous)
-  return store(context, forecast({ ...input, settled }, { runnersUp, findings }), about.by)
+  return store(context, forecast({ ...input, settled }, { runnersUp, findings }), { by: about.by, base })
 }
 
 const callersOf = ({ world }: Context): readonly Caller[] =>
@@ -116,11 +119,12 @@ const callersOf = ({ world }: Context): readonly Caller[] =>
       : [{ id, name, address: unmapped(address), online: world.live.get(id)?.online === true }]
   })
 
-/** What a forecast for requests is made of: `settled` is what holds while they are carried out. */
+/**
+ * What a forecast for requests is made of: `cluster` has the spec and choices that hold while they are
+ * carried out.
+ */
 export type RequestForecast = {
-  readonly cluster: string
-  readonly spec: ClusterSpec
-  readonly settled: Settled
+  readonly cluster: ClusterRow
   readonly requests: readonly Request[]
   readonly by: string
   readonly findings?: readonly Finding[]
@@ -130,13 +134,14 @@ export type RequestForecast = {
 
 /** Predicts what requests (delete cluster, restore) would do to a cluster. */
 export const forecastRequest = async (context: Context, about: RequestForecast): Promise<StoredForecast> => {
-  const input = planInput(context, about.cluster, {
-    spec: about.spec,
-    settled: about.settled,
-    hosts: about.hosts ?? 'members',
-    requests: about.requests,
+  const { cluster, requests, by, hosts = 'members', findings = [] } = about
+  const input = planInput(context, cluster.name, {
+    spec: cluster.spec,
+    settled: cluster.settled,
+    hosts,
+    requests,
   })
-  return store(context, forecast(input, { runnersUp: [], findings: about.findings ?? [] }), about.by)
+  return store(context, forecast(input, { runnersUp: [], findings }), { by, base: cluster })
 }
 
 /** What a spec would choose as things are now; nothing is stored. */
@@ -213,7 +218,11 @@ export const planInput = (
   }
 }
 
-const store = async (context: Context, content: Forecast, by: string): Promise<StoredForecast> => {
+const store = async (
+  context: Context,
+  content: Forecast,
+  { by, base }: { readonly by: string; readonly base: ClusterRow | undefined },
+): Promise<StoredForecast> => {
   const bytes = Buffer.from(canonicalJson(content as unknown as Json))
   const row: ForecastRow = {
     id: newId('fc') as ForecastId,
@@ -224,7 +233,7 @@ const store = async (context: Context, content: Forecast, by: string): Promise<S
     created_by: by,
     approved_at: null,
     approved_by: null,
-    base: null,
+    base: baseOf(base),
     quiet: isQuiet(context.world, content) ? 1 : 0,
   }
   await insertForecast(context.db, row)

@@ -35,9 +35,7 @@ export const predictRequest = async <K extends RequestKind>(
     newRequest(kind, cluster, { params, by, now: context.now() })
   if (!context.world.requests.has(row.id)) await commit(context, { requests: [row] })
   return forecastRequest(context, {
-    cluster: cluster.name,
-    spec: cluster.spec,
-    settled: cluster.settled,
+    cluster,
     requests: [row],
     by,
     findings,

@@ -46,7 +46,7 @@ export const replaceHost = async (
   const notes = isOther ? [finding('note', say('finding.spec-names', { host: host.name }), [host.id])] : []
   return makeForecast(
     context,
-    { ...about, spec, notes },
+    { ...about, spec, notes, base: cluster },
     withLost(cluster, host.id, {
       role: cluster.settled.roles[host.id] ?? 'agent',
       at: context.now(),

@@ -101,9 +101,7 @@ const storeDeletion = async (
   }
   const requests = openRequests(world, cluster.name).filter((asked) => asked.kind === 'delete-cluster')
   return forecastRequest(context, {
-    cluster: cluster.name,
-    spec: cluster.spec,
-    settled: cluster.settled,
+    cluster,
     requests,
     by,
     findings: copiesStay(context, cluster.name),

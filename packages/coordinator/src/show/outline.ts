@@ -7,6 +7,7 @@ import { type ForecastRow, readForecast, readForecastIds, readRunOfForecast } fr
 import { readRequest, type RequestRow } from '../store/requests.ts'
 import { readRun } from '../store/runs.ts'
 import { nameOf } from '../world/name-of.ts'
+import { isOutOfDate } from '../world/plan-base.ts'
 
 /** What so many plans change is remembered. */
 const MOST = 1_000
@@ -46,14 +47,14 @@ export const changeOf = async (context: Context, row: ForecastRow): Promise<Plan
 }
 
 const stateOf = async (
-  { db }: Context,
+  { db, world }: Context,
   row: ForecastRow,
   isDiscarded: boolean,
 ): Promise<Outline['state']> => {
   if (row.approved_at !== null) return 'approved'
   if (isDiscarded) return 'discarded'
   const [newest] = await readForecastIds(db, { cluster: row.cluster, isApproved: false, limit: 1 })
-  return newest === row.id ? 'waiting' : 'overtaken'
+  return newest === row.id && !isOutOfDate(world, row) ? 'waiting' : 'overtaken'
 }
 
 /** A plan without its steps, and what became of it. */

@@ -8,7 +8,10 @@ export type ClusterRow = {
   readonly name: string
   /** Tells it from other clusters that had or will have its name. It is never sent to hosts or clients. */
   readonly uid: string
+  /** Of the spec, as people see it. */
   readonly revision: number
+  /** Rises with every approval, also of a plan that leaves the spec as it is. */
+  readonly generation: number
   readonly spec: ClusterSpec
   readonly settled: Settled
   readonly createdAt: Time
@@ -20,12 +23,17 @@ export const withLaterFields = (spec: ClusterSpec): ClusterSpec => ({
   snapshots: (spec as Partial<ClusterSpec>).snapshots ?? false,
 })
 
+/** What a plan records of the cluster that it is made from. Approval compares it with the current one. */
+export const baseOf = (cluster: Pick<ClusterRow, 'uid' | 'generation'> | undefined): string =>
+  cluster === undefined ? 'none' : `${cluster.uid}/${String(cluster.generation)}`
+
 /** All clusters. */
 export const readClusters = async (db: Db): Promise<ClusterRow[]> =>
   (await db.selectFrom('cluster').selectAll().execute()).map((row) => ({
     name: row.name,
     uid: row.uid,
     revision: row.revision,
+    generation: row.generation,
     spec: withLaterFields(fromColumn<ClusterSpec>(row.spec)),
     settled: fromColumn<Settled>(row.settled),
     createdAt: row.created_at,
@@ -37,6 +45,7 @@ export const writeCluster = async (db: Db, row: ClusterRow): Promise<void> => {
     name: row.name,
     uid: row.uid,
     revision: row.revision,
+    generation: row.generation,
     spec: JSON.stringify(row.spec),
     settled: JSON.stringify(row.settled),
     created_at: row.createdAt,

@@ -2,6 +2,7 @@ import { gunzipSync, gzipSync } from 'node:zlib'
 import { DroverError, type Forecast } from '@drover/protocol'
 import { sql } from 'kysely'
 import { isOfLatest } from './cluster-identities.ts'
+import { baseOf } from './clusters.ts'
 import type { Db } from './db.ts'
 import type { Schema } from './schema.ts'
 
@@ -48,7 +49,7 @@ export const stepsIn = ({ phases }: Pick<Forecast, 'phases'>): number =>
 
 /**
  * Forecasts that wait for approval, by name of their cluster: of each cluster that is there (or of one) the
- * newest forecast, unless that was approved or would change nothing.
+ * newest forecast, unless that was approved, is out of date or would change nothing.
  */
 export const readPendingForecasts = async (db: Db, only?: string): Promise<ReadonlyMap<string, string>> => {
   // Both are in an index: the forecasts themselves, which may be large, are not read.
@@ -62,6 +63,9 @@ export const readPendingForecasts = async (db: Db, only?: string): Promise<Reado
         .limit(1)
       return [
         'name',
+        'uid',
+        'generation',
+        newest.select('base_revision').as('base'),
         newest.select('id').as('id'),
         newest.select('approved_at').as('approvedAt'),
         newest.select('quiet').as('quiet'),
@@ -70,8 +74,10 @@ export const readPendingForecasts = async (db: Db, only?: string): Promise<Reado
     .$if(only !== undefined, (query) => query.where('name', '=', only ?? ''))
     .execute()
   return new Map(
-    rows.flatMap(({ name, id, approvedAt, quiet }) =>
-      id === null || approvedAt !== null || quiet === 1 ? [] : [[name, id] as const],
+    rows.flatMap(({ name, id, approvedAt, quiet, base, ...cluster }) =>
+      id === null || approvedAt !== null || quiet === 1 || (base !== null && base !== baseOf(cluster))
+        ? []
+        : [[name, id] as const],
     ),
   )
 }

@@ -90,7 +90,15 @@ export type Schema = {
   join_token: JoinTokens & Owned
   token_spend: { token_id: string; host_id: string; at: number }
   api_token: ApiTokens & Owned
-  cluster: { name: string; uid: string; revision: number; spec: Json; settled: Json; created_at: number }
+  cluster: {
+    name: string
+    uid: string
+    revision: number
+    generation: number
+    spec: Json
+    settled: Json
+    created_at: number
+  }
   /** Every cluster that exists or has existed, and the first event and audit line that are its own. */
   cluster_identity: {
     seq: Generated<number>

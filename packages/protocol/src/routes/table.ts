@@ -235,7 +235,7 @@ export const ROUTES = {
     path: '/api/v1/runs/:id/resume',
     right: 'operate',
     about: 'run',
-    summary: 'Continue a paused run',
+    summary: 'Continue a paused run; needs the role that its approval needed',
     rate: 'apply',
   },
   'run.dialled': {
@@ -250,7 +250,8 @@ export const ROUTES = {
     path: '/api/v1/runs/:id/retry',
     right: 'operate',
     about: 'run',
-    summary: 'Continue a run that is asking, has failed or was cancelled',
+    summary:
+      'Continue a run that is asking, has failed or was cancelled; needs the role that its approval needed',
     rate: 'apply',
   },
   'token.list': {

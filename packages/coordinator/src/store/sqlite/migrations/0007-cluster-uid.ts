@@ -72,9 +72,10 @@ WHERE seq > (SELECT min(seq) FROM cluster_identity AS same WHERE same.name = clu
 `
 
 const PLANS = `
+ALTER TABLE cluster ADD COLUMN generation INTEGER NOT NULL DEFAULT 0;
 ALTER TABLE forecast ADD COLUMN base_revision TEXT;
 DROP INDEX forecasts_of_cluster;
-CREATE INDEX forecasts_of_cluster ON forecast(cluster, created_at, approved_at, id, quiet, cluster_uid);
+CREATE INDEX forecasts_of_cluster ON forecast(cluster, created_at, approved_at, id, quiet, cluster_uid, base_revision);
 `
 
 const JSON_VERSIONS =

@@ -1,0 +1,32 @@
+import { rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, it, onTestFinished } from 'vitest'
+import { endOrders } from '../../../packages/coordinator/src/loop/end-orders.ts'
+import { createTestClock } from '../../kit/coordinator/clock.ts'
+import { startTestCoordinator } from '../../kit/coordinator/coordinator.ts'
+import answers from '../../fixtures/released/3312bca9/answers.json' with { type: 'json' }
+import { unpack } from './unpack.ts'
+
+it('resumes the backups that an upload from a dead server stopped in 3312bca9', async () => {
+  const folder = unpack('3312bca9', 'coordinator-home.tar.gz')
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
+  const coordinator = await startTestCoordinator({
+    root: join(folder, 'coordinator'),
+    clock: createTestClock(answers.at),
+  })
+  const { context, hub, events } = coordinator
+  const uploads = () =>
+    [...context.world.orders.values()].filter(
+      ({ kind, endedAt }) => kind === 'snapshot.copy' && endedAt === null,
+    )
+  const [stuck] = uploads()
+  for (const { id } of context.world.hosts.values()) if (id !== stuck?.host) events.onOpen?.(hub.connect(id))
+  await coordinator.plan()
+  expect(uploads()).toEqual([stuck])
+
+  await endOrders(context)
+  await coordinator.plan()
+  expect(context.world.orders.get(stuck?.id ?? '')?.state).toMatchObject({ kind: 'abandoned' })
+  expect(uploads()).toMatchObject([{ state: { kind: 'sent' } }])
+  await coordinator.stop()
+})
