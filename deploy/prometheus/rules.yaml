@@ -38,6 +38,12 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.cluster }} has no snapshot from the last day that a restore would accept. Run drover snapshot now {{ $labels.cluster }}."
+      - alert: DroverBackupOld
+        expr: time() - drover_backup_timestamp_seconds > 26 * 3600
+        for: 7h
+        labels: { severity: warning }
+        annotations:
+          summary: "The coordinator has no backup of {{ $labels.cluster }} from the last day. Run drover status {{ $labels.cluster }}."
       - alert: DroverCertificateEnds
         expr: drover_certificate_expiry_timestamp_seconds - time() < 30 * 86400
         for: 1h

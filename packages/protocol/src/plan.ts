@@ -178,6 +178,8 @@ export type PlanInput = {
   readonly isPaced?: true
   /** Of actions that were sent before; absent: of none. */
   readonly tried?: Readonly<Record<ActionKey, Tried>>
+  /** Nodes of former members that the cluster has during a restore; absent: none. */
+  readonly staleNodes?: readonly { readonly host: HostId; readonly node: string; readonly role: Role }[]
   /** No run is open: what a run does to a host for a while is taken back. */
   readonly isIdle?: true
   /** A round of a forecast after its first: nothing was measured anew, so that only the rules are asked. */

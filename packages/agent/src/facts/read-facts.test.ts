@@ -283,7 +283,8 @@ describe('readFacts', () => {
   })
 
   it('names the whole snapshots, newest first, and those that its token opens; at most 64', async () => {
-    const meta = (name: string, more: object): void =>
+    const meta = (name: string, more: object): void => {
+      put(`${DROVER.snapshots}/${name}/state.db`, 'x'.repeat(4096))
       put(
         `${DROVER.snapshots}/${name}/meta.json`,
         JSON.stringify({
@@ -301,6 +302,7 @@ describe('readFacts', () => {
           ...more,
         }),
       )
+    }
     put(K3S.serverToken, 'token\n')
     const token = ((await host.files.sha256(absolutePath(K3S.serverToken))) ?? '').slice(0, 12)
     meta('first', { at: 10, token })

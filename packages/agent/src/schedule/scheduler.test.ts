@@ -151,6 +151,7 @@ const putSnapshot = (name: string, grade = 'consistent'): void => {
     version: 'v1.36.2+k3s1',
     token,
   }
+  writeFileSync(file(`/var/lib/drover/snapshots/${name}/state.db`), 'x')
   writeFileSync(file(`/var/lib/drover/snapshots/${name}/meta.json`), JSON.stringify(meta))
 }
 

@@ -205,9 +205,10 @@ const removeOld = async (options: SchedulerOptions, ended: Firing | null): Promi
   if (tidy !== null) await options.fire(tidy)
 }
 
-const prune = async ({ host, fire }: SchedulerOptions, made: Firing): Promise<void> => {
+const prune = async ({ host, fire, now }: SchedulerOptions, made: Firing): Promise<void> => {
   const file = await schedulesOf(host)
   const schedule: Schedule | undefined = file?.schedules.find(({ name }) => name === made.schedule)
   if (file === null || schedule === undefined) return
-  for (const firing of toPrune(await readAllSnapshots(host), schedule, file.cluster)) await fire(firing)
+  const snapshots = await readAllSnapshots(host)
+  for (const firing of toPrune(snapshots, schedule, { cluster: file.cluster, now: now() })) await fire(firing)
 }

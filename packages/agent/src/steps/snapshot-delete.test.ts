@@ -39,6 +39,17 @@ describe('snapshot.delete', () => {
     expect(await carryOut({ root, order: order({ name: 'first' }) })).toMatchObject({ type: 'FAILED' })
   })
 
+  it.each<[string, (file: string) => void]>([
+    ['missing', (file) => rmSync(file)],
+    ['truncated', (file) => writeFileSync(file, 'x')],
+    ['corrupted', (file) => writeFileSync(file, Buffer.alloc(readFileSync(file).length))],
+  ])("keeps the last good snapshot when the other one's data file is %s", async (_what, damage) => {
+    const root = await fresh('snapshot.delete')
+    damage(`${root}${AT}/first/state.db`)
+    expect(await carryOut({ root, order: order() })).toMatchObject({ type: 'FAILED', code: 'snapshot.last' })
+    expect(await carryOut({ root, order: order({ name: 'first' }) })).toMatchObject({ type: 'DONE' })
+  })
+
   it('leaves those of another cluster alone', async () => {
     const root = await fresh('snapshot.delete')
     expect(

@@ -1,11 +1,22 @@
-import { DroverError } from '@drover/protocol'
-import { isLastGood } from '../core/snapshots/meta.ts'
+import { DroverError, type Snapshot } from '@drover/protocol'
+import { goodOnes } from '../core/snapshots/meta.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { readSnapshot, readSnapshots, snapshotFolder } from '../host/read/snapshots.ts'
+import { readAllSnapshots, readSnapshot, snapshotFile, snapshotFolder } from '../host/read/snapshots.ts'
 import { removeSnapshot } from './pieces/remove-snapshot.ts'
 import { blocked, type Check, type StepContext, type StepModule } from './step.ts'
 
 type Context = StepContext<'snapshot.delete'>
+
+const isIntact = async (host: HostReader, snapshot: Snapshot): Promise<boolean> =>
+  (await host.files.sha256(snapshotFile(snapshot))) === snapshot.sha256
+
+/** True where this snapshot is good, and no other good one of its cluster has the right checksum. */
+const isLastGood = async (host: HostReader, snapshot: Snapshot): Promise<boolean> => {
+  const good = goodOnes(await readAllSnapshots(host), snapshot.cluster)
+  if (!good.some(({ name }) => name === snapshot.name)) return false
+  for (const other of good) if (other.name !== snapshot.name && (await isIntact(host, other))) return false
+  return isIntact(host, snapshot)
+}
 
 const check = async (host: HostReader, { params }: Context): Promise<Check> => {
   const { name, cluster } = params
@@ -14,7 +25,7 @@ const check = async (host: HostReader, { params }: Context): Promise<Check> => {
   if (snapshot === null) return { is: 'partial', said: 'it is incomplete' }
   if (snapshot.cluster !== cluster)
     return blocked('snapshot.cluster', `snapshot ${name} belongs to cluster ${snapshot.cluster}`)
-  if (isLastGood(await readSnapshots(host), name))
+  if (await isLastGood(host, snapshot))
     return blocked('snapshot.last', `${name} is the last good snapshot of ${cluster}`)
   return { is: 'needed', said: 'it exists' }
 }

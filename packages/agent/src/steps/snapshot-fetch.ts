@@ -4,7 +4,14 @@ import { renderMeta } from '../core/snapshots/meta.ts'
 import { MIB, tooLittleSpace } from '../core/space.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { AT, readClaim } from '../host/read/k3s-marks.ts'
-import { metaFile, readSnapshot, snapshotFile, snapshotFolder, presentPrint } from '../host/read/snapshots.ts'
+import {
+  metaFile,
+  readCompleteSnapshot,
+  readSnapshot,
+  snapshotFile,
+  snapshotFolder,
+  presentPrint,
+} from '../host/read/snapshots.ts'
 import { atCoordinator } from './pieces/at-coordinator.ts'
 import { type Blocked, blocked, type Check, type StepContext, type StepModule } from './step.ts'
 
@@ -38,7 +45,7 @@ const against = async (host: HostReader, { params: { snapshot } }: Context): Pro
 const check = async (host: HostReader, context: Context): Promise<Check> => {
   const { name, sha256 } = context.params.snapshot
   if (await isThere(host, context)) return { is: 'satisfied', said: 'it already exists' }
-  const other = await readSnapshot(host, name)
+  const other = await readCompleteSnapshot(host, name)
   if (other !== null && other.sha256 !== sha256)
     return blocked('snapshot.exists', `this host has a different snapshot ${name}`)
   const fault = await against(host, context)

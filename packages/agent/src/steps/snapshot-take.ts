@@ -7,6 +7,7 @@ import { AT, readInstalled } from '../host/read/k3s-marks.ts'
 import { absolutePath } from '../host/path.ts'
 import {
   metaFile,
+  readCompleteSnapshot,
   readSnapshot,
   snapshotBytes,
   snapshotFile,
@@ -52,7 +53,7 @@ const isOurs = (snapshot: Snapshot, { params }: Context, token: string): boolean
 
 const check = async (host: HostReader, context: Context): Promise<Check> => {
   const { name } = context.params
-  const there = await readSnapshot(host, name)
+  const there = await readCompleteSnapshot(host, name)
   if (there !== null) {
     const of = `snapshot ${name} of cluster ${there.cluster}, incarnation ${String(there.incarnation)}, already exists`
     return isOurs(there, context, await presentPrint(host))
@@ -116,6 +117,7 @@ const metaOf = async (
 
 const apply = async (host: HostWriter, context: Context): Promise<null> => {
   const { name, datastore } = context.params
+  await host.files.remove(metaFile(name)) // an earlier snapshot of this name may have lost its data
   await removeTorn(host)
   await host.files.makeFolder(AT.snapshots, 0o700)
   await host.files.makeFolder(snapshotFolder(name), 0o700)

@@ -178,7 +178,12 @@ export const sizeText = (bytes: number): string => {
 }
 
 const whereIs = ({ host, copied }: SnapshotShown): string =>
-  [host, copied === null ? null : 'coordinator'].filter((place) => place !== null).join(', ')
+  host === null ? 'coordinator' : `${host}${copied === null ? '' : ', coordinator'}`
+
+const gradeOf = ({ damage, opens, grade }: SnapshotShown): string => {
+  if (damage !== undefined) return 'damaged'
+  return opens === false ? 'other token' : grade
+}
 
 /** Columns of `get snapshots`. */
 export const snapshotListing = (now: number): Listing<SnapshotShown> => ({
@@ -188,11 +193,11 @@ export const snapshotListing = (now: number): Listing<SnapshotShown> => ({
     ['NAME', (snapshot) => snapshot.name],
     ['CLUSTER', (snapshot) => snapshot.cluster],
     ['WHERE', whereIs],
-    ['AGE', (snapshot) => span(now - snapshot.at)],
+    ['AGE', ({ at }) => (at > now + 60_000 ? `${span(at - now)} ahead` : span(now - at))],
     ['SIZE', (snapshot) => sizeText(snapshot.bytes)],
     ['OBJECTS', (snapshot) => String(snapshot.objects)],
     ['VERSION', (snapshot) => snapshot.version],
-    ['GRADE', (snapshot) => (snapshot.opens === false ? 'other token' : snapshot.grade)],
+    ['GRADE', gradeOf],
   ],
   wide: [
     ['INCARNATION', (snapshot) => String(snapshot.incarnation)],

@@ -1,22 +1,20 @@
 import { Readable } from 'node:stream'
 import type { FastifyReply } from 'fastify'
-import { DroverError, type Snapshot } from '@drover/protocol'
+import { DroverError } from '@drover/protocol'
 import type { Context } from '../context.ts'
-import { copyKeys } from '../copies/copy-keys.ts'
-import { copyKey } from '../store/copies.ts'
-import { openFrames } from '../copies/open-copy.ts'
+import { readBackup } from '../copies/read-backup.ts'
 import { receiveCopy, standingOf } from '../copies/receive.ts'
-import { dropCopy } from '../copies/take-copy.ts'
 import { readTicket, type Ticket, type TicketKind } from '../copies/ticket.ts'
-import { nameOf } from '../world/name-of.ts'
-import { toldSnapshots } from '../world/told-snapshots.ts'
+import type { KnownCopy } from '../core/copies/choose-copies.ts'
+import { deleteCopy } from '../loop/delete-copy.ts'
+import { copyKey } from '../store/copies.ts'
 import type { Asked, Handlers } from './types.ts'
 
 /** Copies of snapshots: hosts bring them by the ticket of an order, persons take or delete them. */
 export const copies: Handlers<'copy'> = {
   'copy.fetch': async (context, request, reply) => {
     const { cluster, name } = ticketFor(context, request, 'snapshot.fetch').snapshot
-    return give(context, reply, foundCopy(context, { name: cluster, snapshot: name }).snapshot)
+    return give(context, reply, foundCopy(context, { name: cluster, snapshot: name }))
   },
 
   'copy.standing': async (context, request) =>
@@ -33,31 +31,29 @@ export const copies: Handlers<'copy'> = {
   },
 
   'copy.download': async (context, { params, principal }, reply) => {
-    const { snapshot } = foundCopy(context, params)
-    context.log.info(
-      { cluster: snapshot.cluster, reason: principal.name },
-      `the copy of snapshot ${snapshot.name} has been removed`,
-    )
-    return give(context, reply, snapshot)
+    const copy = foundCopy(context, params)
+    const { cluster, name } = copy.snapshot
+    context.log.info({ cluster, reason: principal.name }, `the copy of snapshot ${name} is being downloaded`)
+    return give(context, reply, copy)
   },
 
   'copy.delete': async (context, { params, principal }) => {
-    const { snapshot } = foundCopy(context, params)
-    refuseHeld(context, snapshot)
-    const { cluster, name } = snapshot
-    await context.turn(() => dropCopy(context, { cluster, name, why: `${principal.name} deleted it` }))
-    return { deleted: name }
+    const copy = foundCopy(context, params)
+    await deleteCopy(context, copy, principal.name)
+    return { deleted: copy.snapshot.name }
   },
 }
 
-/** Sends a copy, opened frame by frame; one that does not open ends the connection. */
-const give = async (context: Context, reply: FastifyReply, snapshot: Snapshot): Promise<FastifyReply> => {
-  const copy = await context.copies.read(snapshot, 'whole')
-  const frames = openFrames(copy, await copyKeys(context, snapshot))
-  return reply
-    .header('content-length', snapshot.bytes)
-    .type('application/octet-stream')
-    .send(Readable.from(frames))
+/**
+ * Sends a copy, decrypted frame by frame. The first frame is read before the response begins, so that a
+ * missing or truncated file is a proper error; later damage ends the connection.
+ */
+const give = async (context: Context, reply: FastifyReply, copy: KnownCopy): Promise<FastifyReply> => {
+  const frames = readBackup(context, copy)
+  const first = await frames.next()
+  const body = Readable.from(frames)
+  if (first.done !== true) body.unshift(first.value)
+  return reply.header('content-length', copy.snapshot.bytes).type('application/octet-stream').send(body)
 }
 
 type Ticketed = Asked<'copy.fetch' | 'copy.standing' | 'copy.bring'>
@@ -74,25 +70,9 @@ const ticketFor = (context: Context, { headers, params }: Ticketed, kind: Ticket
   return ticket
 }
 
-const foundCopy = (
-  { world }: Context,
-  { name, snapshot }: Asked<'copy.download'>['params'],
-): { readonly snapshot: Snapshot } => {
+const foundCopy = ({ world }: Context, { name, snapshot }: Asked<'copy.download'>['params']): KnownCopy => {
   const copy = world.copies.get(copyKey(name, snapshot))
   if (copy === undefined)
     throw new DroverError('copy.unknown', `there is no copy of snapshot ${snapshot} of ${name}`)
   return copy
-}
-
-/** What a server still has is deleted there, under an approval; its copy goes along. */
-const refuseHeld = ({ world }: Context, { cluster, name, sha256 }: Snapshot): void => {
-  const row = world.clusters.get(cluster)
-  const holder = (row === undefined ? [] : toldSnapshots(world, row)).find(
-    ({ snapshot }) => snapshot.cluster === cluster && snapshot.name === name && snapshot.sha256 === sha256,
-  )
-  if (holder !== undefined)
-    throw new DroverError(
-      'resource.conflict',
-      `snapshot ${name} is also on ${nameOf(world, holder.host)}: delete it there, and its copy goes too`,
-    )
 }

@@ -12,11 +12,15 @@ import type { Context } from '../context.ts'
 import { copyKey } from '../store/copies.ts'
 import { takeCopy } from './take-copy.ts'
 
-const totalOf = (snapshot: Snapshot): number => copyLayout(copyHead(snapshot).length, snapshot.bytes).total
+/** The size of a snapshot's encrypted copy, in bytes. */
+export const totalOf = (snapshot: Snapshot): number =>
+  copyLayout(copyHead(snapshot).length, snapshot.bytes).total
 
-/** Whether the whole copy of this very snapshot is here. */
-export const isWhole = ({ world }: Context, { cluster, name, sha256 }: Snapshot): boolean =>
-  world.copies.get(copyKey(cluster, name))?.snapshot.sha256 === sha256
+/** Whether the whole copy of this very snapshot is here, and not known to be damaged. */
+export const isWhole = ({ world }: Context, { cluster, name, sha256 }: Snapshot): boolean => {
+  const copy = world.copies.get(copyKey(cluster, name))
+  return copy?.snapshot.sha256 === sha256 && copy.damage === undefined
+}
 
 /** How much of a copy is here; throws copy.space where what is missing does not fit. */
 export const standingOf = async (context: Context, snapshot: Snapshot): Promise<CopyStanding> => {

@@ -12,7 +12,7 @@ import { copyKeyOf, copyKeys } from './copy-keys.ts'
 import type { CopyStore } from './copy-store.ts'
 import { openFrames } from './open-copy.ts'
 import { renewSeals } from './renew-seals.ts'
-import { dropCopy } from './take-copy.ts'
+import { dropCopy } from './drop-copy.ts'
 
 const PLAIN = randomBytes(2 * 1_048_576 + 500)
 const SHARED = new Uint8Array(randomBytes(32))
@@ -81,8 +81,8 @@ it('a damaged copy keeps no other from it, and one that was deleted meanwhile do
     ...context.copies,
     read: async (snapshot, stage) => {
       if (snapshot.name === gone.name && stage === 'begun') {
-        const about = { cluster: 'home', name: gone.name, why: 'somebody deleted it' }
-        await context.turn(() => dropCopy(context, about))
+        for (const copy of context.world.copies.values())
+          if (copy.snapshot.name === gone.name) await dropCopy(context, copy, { why: 'somebody deleted it' })
       }
       return read(snapshot, stage)
     },

@@ -69,7 +69,7 @@ const renew = async (context: Context, snapshot: Snapshot, signal: AbortSignal):
     await copies.append(snapshot, 0, sealed())
     await proveCopy(await copies.read(snapshot, 'begun'), [key], snapshot)
     // Somebody may have deleted it meanwhile: then it does not come back.
-    await context.turn(async () =>
+    await context.uploads.withCopyLock(snapshot, () =>
       isWhole(context, snapshot) ? copies.keep(snapshot) : copies.remove(snapshot, 'begun'),
     )
   } catch (error) {

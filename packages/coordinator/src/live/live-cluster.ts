@@ -1,11 +1,13 @@
 import { type LiveCluster, parseCron, plannedAfter, wallClockOf } from '@drover/protocol'
 import type { Context } from '../context.ts'
-import { datastoreIn, judgeSnapshots } from '../loop/choose-snapshot.ts'
+import { restorePointOf } from '../loop/choose-snapshot.ts'
+import { datastoreIn } from '../loop/judge-snapshots.ts'
 import { onceFor } from '../once-for.ts'
 import { changeOf } from '../show/outline.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import { readForecast } from '../store/forecasts.ts'
 import type { RunRow } from '../store/runs.ts'
+import { newestBackupAt } from '../world/backups.ts'
 import type { World } from '../world/world.ts'
 import { type Seen, votesOf } from './live-members.ts'
 
@@ -47,14 +49,19 @@ export const livePlan = async (context: Context, forecast: string): Promise<Live
 }
 
 /** A cluster in the live picture. */
-export const liveCluster = (context: Context, seen: Seen, pending: LiveCluster['pending']): LiveCluster => {
+export const liveCluster = async (
+  context: Context,
+  seen: Seen,
+  pending: LiveCluster['pending'],
+): Promise<LiveCluster> => {
   const { row, shown } = seen
   return {
     name: row.name,
     datastore: datastoreIn(context, row),
     createdAt: row.createdAt,
     votes: votesOf(seen),
-    restorePoint: judgeSnapshots(context, row).find(({ isGood }) => isGood)?.snapshot.at ?? null,
+    restorePoint: (await restorePointOf(context, row))?.snapshot.at ?? null,
+    backupAt: newestBackupAt(context.world, row, seen.now),
     snapshotDueAt: snapshotDueAt(row),
     nextSnapshots: shown.schedules.flatMap(({ host, name, nextAt, offsetS }) =>
       name === 'snapshot' && nextAt !== null ? [{ host, at: nextAt + offsetS * 1000 }] : [],

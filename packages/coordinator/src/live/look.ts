@@ -28,20 +28,15 @@ const lookAtClusters = async (
     plans.set(name, known?.shown.pending === id ? known.entry.pending : await livePlan(context, id))
   }
   const [now, steps] = [context.now(), stepsAtWork(world)]
-  return new Map(
-    [...world.clusters].map(([name, row]) => {
-      const [shown, known] = [
-        showKnownCluster(world, row, { now, pending: pending.get(name) ?? null }),
-        before.get(name),
-      ]
-      if (known?.shown === shown) return [name, known]
-      const seen = { world, row, shown, now }
-      return [
-        name,
-        { shown, entry: liveCluster(context, seen, plans.get(name) ?? null), parts: partsOf(seen, steps) },
-      ]
-    }),
-  )
+  const entries = [...world.clusters].map(async ([name, row]): Promise<readonly [string, OfCluster]> => {
+    const shown = showKnownCluster(world, row, { now, pending: pending.get(name) ?? null })
+    const known = before.get(name)
+    if (known?.shown === shown) return [name, known]
+    const seen = { world, row, shown, now }
+    const parts = partsOf(seen, steps)
+    return [name, { shown, parts, entry: await liveCluster(context, seen, plans.get(name) ?? null) }]
+  })
+  return new Map(await Promise.all(entries))
 }
 
 /**

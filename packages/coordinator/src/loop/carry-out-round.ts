@@ -10,7 +10,7 @@ import { nameOf } from '../world/name-of.ts'
 import { makeOrders, sendNew } from './dispatch.ts'
 import { endTokensOf } from './end-tokens.ts'
 import type { ClosedRequest } from './requests.ts'
-import { dropCopyOf, lookAfter, outcomeOf, servedBy } from './served-requests.ts'
+import { copyDeletionsOf, lookAfter, outcomeOf, servedBy } from './served-requests.ts'
 
 /** What was decided for a cluster, and the run as it was before. */
 export type Decided = { readonly cluster: ClusterRow; readonly run: RunRow | null; readonly round: Round }
@@ -34,6 +34,7 @@ export const carryOutRound = async (context: Context, decided: Decided): Promise
     runs: run === null ? [] : [keptRun(run)],
     requests: served,
     waits: changedWaits(context, cluster.name, round),
+    ...(await copyDeletionsOf(context, cluster.name, served)),
     ...(await clusterAfter(context, cluster, round)),
   })
   await sendNew(context, made)
@@ -68,10 +69,7 @@ const clusterAfter = async (context: Context, cluster: ClusterRow, { end }: Roun
 }
 
 const tell = async (context: Context, run: RunRow, served: readonly ClosedRequest[]): Promise<void> => {
-  for (const request of served) {
-    await dropCopyOf(context, request)
-    await lookAfter(context, request)
-  }
+  for (const request of served) await lookAfter(context, request)
   const { cluster, id } = run
   const said = saidOf(context, run)
   if (said !== null) await context.tell({ at: context.now(), cluster, run: id, said })

@@ -19,6 +19,8 @@ import {
 import { copySealer } from '@drover/protocol/node'
 import { commit } from '../commit.ts'
 import { copyKeyOf } from '../copies/copy-keys.ts'
+import { deleteQueuedCopies } from '../copies/delete-copies.ts'
+import { pruneCopies } from '../copies/prune-copies.ts'
 import { takeCopy } from '../copies/take-copy.ts'
 import { readEvents } from '../store/events.ts'
 import type { RequestRow } from '../store/requests.ts'
@@ -195,7 +197,9 @@ describe('copies of snapshots', () => {
       hold(...all.slice(0, count))
       await pass(4)
     }
-    const copies = await world.coordinator.context.copies.list()
+    const { context } = world.coordinator
+    for (const cluster of context.world.clusters.values()) await pruneCopies(context, cluster)
+    const copies = await context.copies.list()
     expect(copies.map(({ snapshot }) => snapshot.name).toSorted()).toEqual([
       'manual-aaaaaaaaaaaaaaaa',
       'snapshot-20260102t0000z',
@@ -216,6 +220,7 @@ describe('a copy and its snapshot', () => {
     await pass(6)
     await approve(await post(`clusters/home/snapshots/${NAME}/deletion`))
     await driveUntil(world.coordinator, world.site, { until: () => runState(world.coordinator) === 'done' })
+    await deleteQueuedCopies(world.coordinator.context)
     expect((await listed()).map(({ name }) => name)).toEqual([OTHER])
     expect(world.coordinator.context.world.copies.size).toBe(1)
   })

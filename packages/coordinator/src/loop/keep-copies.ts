@@ -5,17 +5,16 @@ import {
   type CopyInput,
   type HeldSnapshot,
   type KnownCopy,
-  KEPT_WITHOUT_SCHEDULE,
   mayAsk,
   mayTry,
   missingCopies,
-  spareCopies,
 } from '../core/copies/choose-copies.ts'
 import { makeAction } from '../core/planner/actions/action.ts'
 import { askedAmong } from '../copies/word-of.ts'
-import { dropCopy } from '../copies/take-copy.ts'
+import { prunableCopies, PRUNE_TASK, retentionOf } from '../copies/prune-copies.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { OrderRow } from '../store/orders.ts'
+import { wakeTask } from '../world/tasks.ts'
 import { serversThatTold, toldSnapshots } from '../world/told-snapshots.ts'
 import { isCopyOrder, type World } from '../world/world.ts'
 import { dispatch } from './dispatch.ts'
@@ -26,19 +25,19 @@ const isAble = ({ world, now }: Context, host: HostId): boolean =>
   world.live.get(host)?.online === true &&
   mayAsk(world.copyRefusals.get(host), now())
 
-const inputOf = async (context: Context, { name, spec, settled }: ClusterRow): Promise<CopyInput> => {
+const inputOf = async (context: Context, cluster: ClusterRow): Promise<CopyInput> => {
   const { world } = context
-  const copies = [...world.copies.values()].filter(({ snapshot }) => snapshot.cluster === name)
-  const held = toldSnapshots(world, { settled }).filter(({ host }) => isAble(context, host))
-  const isHere = new Set(copies.map(({ snapshot }) => snapshot.name))
+  const retention = retentionOf(context, cluster)
+  const held = toldSnapshots(world, cluster).filter(({ host }) => isAble(context, host))
+  const intact = retention.copies.filter(({ damage }) => damage === undefined)
+  const isHere = new Set(intact.map(({ snapshot }) => snapshot.name))
   const others = held.map(({ snapshot }) => snapshot.name).filter((one) => !isHere.has(one))
   return {
-    cluster: name,
-    now: context.now(),
-    keep: spec.snapshots === false ? KEPT_WITHOUT_SCHEDULE : spec.snapshots.keep,
+    ...retention,
+    cluster: cluster.name,
     held,
-    copies,
-    asked: await askedAmong(context, name, others),
+    clockOf: (host) => retention.now + Math.max(0, world.live.get(host)?.clockOffsetMs ?? 0),
+    asked: await askedAmong(context, cluster.name, others),
     failed: (one) => world.copyTries.get(keyOf(one))?.failed ?? 0,
   }
 }
@@ -53,16 +52,15 @@ const keyOf = ({ snapshot }: HeldSnapshot): string =>
   `${snapshot.cluster} ${snapshot.name} ${snapshot.sha256}`
 
 /**
- * Has the good snapshots of a cluster copied here, the newest first, one at a time, and removes what newer
- * ones have taken the place of. It is no part of a run: nobody approves it, no forecast holds it, and it
- * changes nothing on the host.
+ * Has the good snapshots of a cluster copied here, the newest first, one at a time. It is no part of a run:
+ * nobody approves it, no forecast holds it, and it changes nothing on the host. It runs under the global
+ * lock, so it leaves the files to the pruning task.
  */
 export const keepCopies = async (context: Context, cluster: ClusterRow): Promise<void> => {
   const { world } = context
   const input = await inputOf(context, cluster)
   await commit(context, { copies: heardTwice(world, input) })
-  for (const { snapshot } of spareCopies(input))
-    await dropCopy(context, { cluster: cluster.name, name: snapshot.name, why: 'newer copies replace it' })
+  if (prunableCopies(context, cluster).length > 0) wakeTask(world, PRUNE_TASK)
   const missing = missingCopies(input)
   forgetTries(context, cluster.name, new Set(missing.map(keyOf)))
   const isBusy = [...world.orders.values()].some(
@@ -81,8 +79,11 @@ export const keepCopies = async (context: Context, cluster: ClusterRow): Promise
 
 const FORBIDDEN: readonly string[] = ['order.policy', 'order.veto']
 
-/** Remembers of a copy that has ended whether its host forbids them. */
-export const noteCopyEnd = ({ copyRefusals }: World, { host, state, endedAt }: OrderRow): void => {
+/** Remembers why the last upload of a cluster failed, and whether its host forbids them. */
+export const noteCopyEnd = ({ copyRefusals, copyErrors }: World, order: OrderRow): void => {
+  const { cluster, host, state, endedAt } = order
+  if (state.kind === 'refused' || state.kind === 'failed') copyErrors.set(cluster, state.message)
+  else copyErrors.delete(cluster)
   const isForbidden = (state.kind === 'refused' || state.kind === 'failed') && FORBIDDEN.includes(state.code)
   if (!isForbidden) return void copyRefusals.delete(host)
   const failed = (copyRefusals.get(host)?.failed ?? 0) + 1

@@ -12,12 +12,14 @@ import type { Context } from '../context.ts'
 import { finding } from '../core/planner/findings/finding.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import { clusterOf, hostByName } from '../world/world.ts'
-import { chooseSnapshot, datastoreIn } from './choose-snapshot.ts'
+import { chooseSnapshot, type Chosen } from './choose-snapshot.ts'
 import { withTokenOf } from './cluster-tokens.ts'
+import { datastoreIn } from './judge-snapshots.ts'
 import { settleNow } from './make-forecast.ts'
 
 /** A cluster as it goes on from a copy on a host that had no part in it. */
 export type Moved = {
+  readonly chosen: Chosen
   readonly params: RequestParams<'restore'>
   readonly spec: ClusterSpec
   readonly settled: Settled
@@ -78,7 +80,8 @@ export const moveOnto = async (
 ): Promise<Moved> => {
   const onto = freeHost(context, cluster, about.onto)
   const gone = lostServers(context, cluster)
-  const { snapshot, fetch } = await chooseSnapshot(context, cluster, { name: about.snapshot, onto })
+  const chosen = await chooseSnapshot(context, cluster, { name: about.snapshot, onto })
+  const { snapshot, fetch } = chosen
   const { accept } = cluster.spec.servers
   const servers = { names: [about.onto], count: 1, ...(accept === undefined ? {} : { accept }) }
   const datastore = datastoreIn(context, cluster)
@@ -96,6 +99,7 @@ export const moveOnto = async (
   )
   const names = gone.map((id) => context.world.hosts.get(id)?.name ?? id).join(', ')
   return {
+    chosen,
     spec,
     settled: await withTokenOf(context, cluster.name, {
       settled: { ...settled, shared: (cluster.settled.shared ?? 0) + 1 },

@@ -19,6 +19,7 @@ import { keepCopies } from './keep-copies.ts'
 import { planInput, readContent } from './make-forecast.ts'
 import { changesMembers, paceMembers } from './pace-members.ts'
 import { withdrawUnanswered } from './requests.ts'
+import { withStaleNodes } from './stale-nodes.ts'
 
 /** One round for a cluster: reads the world, decides, commits, sends. */
 export const reconcile = async (context: Context, name: string): Promise<void> => {
@@ -31,7 +32,7 @@ export const reconcile = async (context: Context, name: string): Promise<void> =
   const isPaced = forecast !== null && needsPace(context, cluster, forecast)
   // The next round follows on what they tell.
   if (isPaced && awaitsServers(context, cluster, forecast)) return
-  const input = inputOf(context, cluster, { forecast, isPaced })
+  const input = await withStaleNodes(context, inputOf(context, cluster, { forecast, isPaced }))
   const round = decideRound(input, run, forecast)
   context.world.plans.set(name, round.plan)
   await carryOutRound(context, { cluster, run, round })

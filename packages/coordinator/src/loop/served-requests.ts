@@ -1,9 +1,11 @@
 import { type HostId, render, type Said, say } from '@drover/protocol'
 import type { Context } from '../context.ts'
-import { dropCopy } from '../copies/take-copy.ts'
+import { DELETE_TASK, queueCopyDeletions } from '../copies/delete-copies.ts'
 import type { RoundEnd } from '../core/loop/decide-round.ts'
 import { firstName } from '../core/planner/requests.ts'
 import { ROTATION_KINDS } from '../core/planner/rotations/index.ts'
+import type { Changes } from '../store/changes.ts'
+import { wakeTask } from '../world/tasks.ts'
 import { toldSnapshots } from '../world/told-snapshots.ts'
 import { openRequests } from '../world/world.ts'
 import { askToLook } from './look-again.ts'
@@ -21,20 +23,27 @@ export const servedBy = (
     return settled === null ? [closed(row, { state: 'withdrawn', message, answer: null })] : []
   })
 
-/** With a snapshot that somebody asked to delete goes its copy. */
-export const dropCopyOf = async (context: Context, request: ClosedRequest): Promise<void> => {
-  const { cluster, state } = request
-  if (request.kind !== 'delete-snapshot' || state !== 'done') return
-  await dropCopy(context, {
+/** The copies of deleted snapshots are queued for removal in the commit that closes their requests. */
+export const copyDeletionsOf = (
+  context: Context,
+  cluster: string,
+  served: readonly ClosedRequest[],
+): Promise<Changes> =>
+  queueCopyDeletions(
+    context,
     cluster,
-    name: request.params.snapshot,
-    why: 'the snapshot has been deleted',
-  })
-}
+    served.flatMap((one) =>
+      one.kind === 'delete-snapshot' && one.state === 'done' ? [one.params.snapshot] : [],
+    ),
+  )
 
-/** Hosts tell their certificates now and then: after a rotation people want to see the new ones. */
+/**
+ * Starts what follows a request: new certificates are read after a rotation, and a deleted snapshot's copy
+ * goes.
+ */
 export const lookAfter = async (context: Context, { cluster, kind, state }: ClosedRequest): Promise<void> => {
   const { roles = {} } = context.world.clusters.get(cluster)?.settled ?? {}
+  if (kind === 'delete-snapshot') wakeTask(context.world, DELETE_TASK)
   if (kind === 'rotate' && state === 'done') await askToLook(context, Object.keys(roles) as HostId[])
 }
 

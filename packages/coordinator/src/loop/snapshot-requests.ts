@@ -13,6 +13,7 @@ import { withTokenOf } from './cluster-tokens.ts'
 import type { StoredForecast } from './make-forecast.ts'
 import { moveOnto } from './move-onto.ts'
 import { predictRequest } from './predict-request.ts'
+import { restoreFindings, type RestoreOptions } from './restore-findings.ts'
 import { withK3sOf } from './with-k3s-of.ts'
 import { newRequest, refuseActive } from './requests.ts'
 
@@ -53,15 +54,7 @@ export const askSnapshotDeletion = async (
  * What is to be restored: a snapshot by name (null: the newest good one), and names of servers that are off
  * for good.
  */
-export type RestoreAsked = {
-  readonly snapshot: string | null
-  readonly without?: readonly string[]
-  /** A host that has no part in the cluster: it goes on in the place of all servers. */
-  readonly onto?: string | undefined
-  /** The cluster goes back to the k3s that took the snapshot, too. */
-  readonly withK3s?: boolean
-  readonly by: string
-}
+export type RestoreAsked = RestoreOptions & { readonly by: string }
 
 /** Stores the request to go back to a snapshot and predicts it, as the next incarnation of the cluster. */
 export const askRestore = async (
@@ -73,7 +66,8 @@ export const askRestore = async (
   return context.turn(async () => {
     refuseActive(context, cluster)
     if (about.onto !== undefined) return restoreOnto(context, cluster, { ...about, onto: about.onto })
-    const { snapshot, fetch, seed } = await chooseSnapshot(context, cluster, { name: about.snapshot })
+    const chosen = await chooseSnapshot(context, cluster, { name: about.snapshot })
+    const { snapshot, fetch, seed } = chosen
     const without = (about.without ?? []).map((name) => awayIn(context, cluster, name)).toSorted()
     const params = {
       snapshot: snapshot.name,
@@ -87,7 +81,11 @@ export const askRestore = async (
       settled: { ...back.settled, incarnation: cluster.settled.incarnation + 1, seed },
       print: snapshot.token,
     })
-    const findings = [...otherSeed(context, cluster, seed), ...('findings' in back ? back.findings : [])]
+    const findings = [
+      ...restoreFindings(context, chosen, about),
+      ...otherSeed(context, cluster, seed),
+      ...('findings' in back ? back.findings : []),
+    ]
     return predictRequest(
       context,
       { ...cluster, spec: back.spec, settled },
@@ -132,7 +130,8 @@ const restoreOnto = async (
   about: RestoreAsked & { readonly onto: string },
 ): Promise<StoredForecast> => {
   const moved = await moveOnto(context, cluster, about)
-  const { params, findings, spec, settled } = moved
+  const { params, spec, settled } = moved
+  const findings = [...restoreFindings(context, moved.chosen, about), ...moved.findings]
   const asked = { kind: 'restore', params, by: about.by, findings, hosts: 'all' } as const
   return predictRequest(context, { ...cluster, spec, settled }, asked)
 }

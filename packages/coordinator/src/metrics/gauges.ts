@@ -1,7 +1,7 @@
 import type { Live, LiveCluster, LiveHost, Receiver } from '@drover/protocol'
 import { hasFailed, heardOf, isSilent, spareOf } from '@drover/protocol/say'
 import type { Context } from '../context.ts'
-import { judgeSnapshots } from '../loop/choose-snapshot.ts'
+import { judgeSnapshots } from '../loop/judge-snapshots.ts'
 import { showCertificates } from '../show/certificates.ts'
 import type { HostRow } from '../store/hosts.ts'
 import type { TaskStatus } from '../world/tasks.ts'
@@ -84,9 +84,11 @@ const roundTrips = ofClusters(({ name }, source) => {
     .flatMap(({ from, to, rttUs }) => under({ from, to }, scaled(rttUs, 1e-6)))
 })
 
-const restorePointBytes = ofClusters(({ name }, { context }) => {
+const restorePointBytes = ofClusters(({ name, restorePoint }, { context }) => {
   const row = context.world.clusters.get(name)
-  return row && judgeSnapshots(context, row).find(({ isGood }) => isGood)?.snapshot.bytes
+  return (
+    row && judgeSnapshots(context, row).find(({ snapshot }) => snapshot.at === restorePoint)?.snapshot.bytes
+  )
 })
 
 const ofTasks =
@@ -141,10 +143,14 @@ export const GAUGES: Readonly<Record<string, readonly [help: string, measure: Me
     waitsBy((since, now) => (now - Math.min(...since)) / 1000),
   ],
   drover_restore_point_timestamp_seconds: [
-    'When the newest snapshot that a restore would accept was taken; 0: there is none. Absent without a schedule.',
+    'When the snapshot was taken that drover restore --latest would choose; 0: there is none. Absent without a schedule.',
     ofClusters(({ restorePoint, snapshotDueAt }) => scaled(restorePoint ?? (snapshotDueAt && 0), 1e-3)),
   ],
   drover_restore_point_size_bytes: ['The size of that snapshot.', restorePointBytes],
+  drover_backup_timestamp_seconds: [
+    'When the newest intact backup on the coordinator was taken; 0: there is none. Absent without a backup or a schedule.',
+    ofClusters(({ backupAt, snapshotDueAt }) => scaled(backupAt ?? (snapshotDueAt && 0), 1e-3)),
+  ],
   drover_certificate_expiry_timestamp_seconds: [
     'When the first certificate of each use ends: k3s, api, ca, coordinator.',
     certificates,

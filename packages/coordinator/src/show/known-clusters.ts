@@ -1,6 +1,7 @@
 import { type Cluster, type HostId, STALE_AFTER } from '@drover/protocol'
 import type { ClusterRow } from '../store/clusters.ts'
 import { POLICY_TASKS, policyFailure } from '../world/tasks.ts'
+import { copiesOf } from '../world/backups.ts'
 import { stillGood } from '../world/kept.ts'
 import type { World } from '../world/world.ts'
 import { showCluster } from './cluster.ts'
@@ -15,6 +16,8 @@ const sourcesOf = (world: World, cluster: ClusterRow, { pending }: About): reado
   world.waiting.get(cluster.name),
   world.runs.get(cluster.name),
   world.networkChecks.get(cluster.name),
+  world.copyErrors.get(cluster.name),
+  ...copiesOf(world, cluster),
   ...POLICY_TASKS.map((task) => policyFailure(world, task, cluster.name)),
   ...Object.keys(cluster.settled.lost ?? {}).flatMap((id) => [
     world.hosts.get(id as HostId),

@@ -1,43 +1,26 @@
-import {
-  type Finding,
-  type HostId,
-  isGoodSnapshot,
-  parseCron,
-  plannedAfter,
-  say,
-  type SnapshotFact,
-  wallClockOf,
-} from '@drover/protocol'
+import { type Finding, isGoodSnapshot, parseCron, plannedAfter, say, wallClockOf } from '@drover/protocol'
 import { onceFor } from '../once-for.ts'
 import type { ClusterRow } from '../store/clusters.ts'
-import { snapshotsOn } from '../world/told-snapshots.ts'
+import { hasWrongDate } from '../world/backups.ts'
+import { toldSnapshots } from '../world/told-snapshots.ts'
 import type { World } from '../world/world.ts'
 
 /** A snapshot may start up to an hour after its planned time, and take a while. */
 const PATIENCE = 2 * 3_600_000
 
-/** When the newest good snapshot was taken that a host has of the cluster it names, by cluster. */
-const newestOn = onceFor(
-  (told: readonly SnapshotFact[]): ReadonlyMap<string, number> =>
-    new Map(
-      told
-        .filter((one) => isGoodSnapshot(one, one.cluster))
-        .toSorted((a, b) => a.at - b.at)
-        .map(({ cluster, at }) => [cluster, at]),
-    ),
-)
-
-const newestOf = (world: World, { name, settled: { roles } }: ClusterRow): number | null => {
-  const all = (Object.keys(roles) as HostId[])
-    .filter((id) => roles[id] === 'server')
-    .flatMap((id) => newestOn(snapshotsOn(world, id)).get(name) ?? [])
+/** When the newest good snapshot on the servers was taken, of those with a credible date. */
+const newestOf = (world: World, cluster: ClusterRow, now: number): number | null => {
+  const all = toldSnapshots(world, cluster)
+    .filter(({ snapshot }) => isGoodSnapshot(snapshot, cluster.name) && !hasWrongDate(world, snapshot, now))
+    .map(({ snapshot }) => snapshot.at)
   return all.length === 0 ? null : Math.max(...all)
 }
 
 /** The next planned time after another, of a spec: to make the clock of a time zone takes long. */
 const plannedOf = onceFor((_spec: ClusterRow['spec']) => new Map<number, number | null>())
 
-const nextAfter = (spec: ClusterRow['spec'], at: number): number | null => {
+/** The first time after `at` for which a spec schedules a snapshot; null without a schedule. */
+export const nextAfter = (spec: ClusterRow['spec'], at: number): number | null => {
   if (spec.snapshots === false) return null
   const known = plannedOf(spec)
   const before = known.get(at)
@@ -56,7 +39,7 @@ const minuteOf = (at: number): string => `${new Date(at).toISOString().slice(0, 
  * may have changed the schedule: what was planned before it counts no more.
  */
 export const findLateSnapshot = (world: World, cluster: ClusterRow, now: number): Finding[] => {
-  const newest = newestOf(world, cluster)
+  const newest = newestOf(world, cluster, now)
   const run = world.runs.get(cluster.name)
   const planned = nextAfter(
     cluster.spec,

@@ -1,6 +1,6 @@
 import type { RestorePoint } from '@drover/protocol'
 import type { Context } from '../context.ts'
-import { judgeSnapshots } from '../loop/choose-snapshot.ts'
+import { judgeSnapshots } from '../loop/judge-snapshots.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import { readRequest } from '../store/requests.ts'
 import { showSnapshots } from './snapshots.ts'
@@ -16,7 +16,7 @@ export const showRestorePoints = async (context: Context, cluster: ClusterRow): 
   const places = Map.groupBy(own, ({ name }) => name)
   return Promise.all(
     judgeSnapshots(context, cluster).map(
-      async ({ snapshot: { name, at, objects, bytes, version, grade }, refused }) => {
+      async ({ snapshot: { name, at, objects, bytes, version, grade }, flaw }) => {
         const all = places.get(name) ?? []
         return {
           name,
@@ -28,7 +28,7 @@ export const showRestorePoints = async (context: Context, cluster: ClusterRow): 
           bytes,
           version,
           degraded: grade === 'degraded',
-          refused,
+          refused: flaw?.kind === 'refused' || flaw?.kind === 'unavailable' ? flaw.reason : null,
         }
       },
     ),

@@ -8,7 +8,13 @@ export const showSnapshots = (world: World): SnapshotShown[] => {
   const seen = new Set(held.map(placeOf))
   const alone = [...world.copies.values()]
     .filter(({ snapshot }) => !seen.has(placeOf(snapshot)))
-    .map(({ snapshot, since }): SnapshotShown => ({ ...snapshot, opens: null, host: null, copied: since }))
+    .map(({ snapshot, since, damage }): SnapshotShown => ({
+      ...snapshot,
+      opens: null,
+      host: null,
+      copied: damage === undefined ? since : null,
+      ...(damage === undefined ? {} : { damage }),
+    }))
   return [...held, ...alone].toSorted((a, b) => b.at - a.at)
 }
 
@@ -31,5 +37,5 @@ const copiedAt = (
   { cluster, name, sha256 }: Pick<SnapshotShown, 'cluster' | 'name' | 'sha256'>,
 ): number | null => {
   const copy = copies.get(copyKey(cluster, name))
-  return copy?.snapshot.sha256 === sha256 ? copy.since : null
+  return copy?.snapshot.sha256 === sha256 && copy.damage === undefined ? copy.since : null
 }

@@ -2,6 +2,7 @@ import type { Cluster, Finding } from '@drover/protocol'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { World } from '../world/world.ts'
 import { findLateAddons } from './addons.ts'
+import { findBackupProblems } from './backup-findings.ts'
 import { findBlockedPaths } from './blocked-paths.ts'
 import { findBlockedRepairs } from './blocked-repairs.ts'
 import { findDeadNodes } from './dead-nodes.ts'
@@ -46,6 +47,7 @@ export const findWhatComes = (
     ...findFlappingHosts(world, cluster, now),
     ...missed,
     ...(missed.length === 0 ? findLateSnapshot(world, cluster, now) : []),
+    ...findBackupProblems(world, cluster, now),
     ...(blocked.length === 0 ? findMissingServers(world, cluster, etcd) : []),
     ...findDeadNodes(world, cluster),
     ...findFillingEtcd(world, cluster, now),

@@ -8,6 +8,7 @@ import { checkNetworkUntil, isCheckDue } from '../keep-network-checked.ts'
 import { endOrders } from '../loop/end-orders.ts'
 import { notify } from '../notify/keep-notifying.ts'
 import { flushHostReports } from '../store-told.ts'
+import { BACKUP_TASKS } from './backups.ts'
 import { POLICIES } from './policies.ts'
 import type { Task } from './task.ts'
 
@@ -16,6 +17,7 @@ const [SECOND, MINUTE, HOUR] = [1_000, 60_000, 3_600_000]
 /** Every background task of a coordinator. */
 export const createTasks = (context: Context, backup: Backup): readonly Task[] => [
   ...POLICIES,
+  ...BACKUP_TASKS,
   {
     name: 'end-orders',
     summary: 'Abandons steps whose host is gone or whose deadline has passed',

@@ -80,6 +80,8 @@ export type World = {
   readonly networkChecks: Map<string, NetworkChecked>
   /** Tries of copies that are not here yet. */
   readonly copyTries: Map<string, CopyTries>
+  /** Why the last upload of a snapshot failed, by cluster. */
+  readonly copyErrors: Map<string, string>
   /** Hosts whose policy or veto forbids copies. */
   readonly copyRefusals: Map<HostId, CopyRefusal>
   /** When each host went away, within the last hour. */
@@ -146,6 +148,7 @@ export const emptyWorld = (): OpenWorld => ({
   networkChecks: new Map(),
   copies: new Map(),
   copyTries: new Map(),
+  copyErrors: new Map(),
   copyRefusals: new Map(),
   goneAt: new Map(),
   freeSpace: new Map(),

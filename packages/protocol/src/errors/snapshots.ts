@@ -117,7 +117,8 @@ export const SNAPSHOT_ERRORS = {
     retryable: false,
     cause:
       "The copy on the coordinator can't be opened: it is incomplete, was changed, or belongs to another cluster.",
-    remedy: 'Run `drover snapshot delete`. If the host still has the snapshot, it is copied again.',
+    remedy:
+      'If a server still has the snapshot, Drover copies it again within a minute. Otherwise use another one: `drover get snapshots CLUSTER`.',
   },
   'schedule.unknown': {
     status: 422,

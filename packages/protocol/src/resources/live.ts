@@ -13,7 +13,12 @@ const LiveClusterSchema = z
     votes: z
       .strictObject({ of: z.int(), up: z.int(), needed: z.int() })
       .describe('a server that a run is working on counts as up; of 0: none has started yet'),
-    restorePoint: TimeSchema.nullable().describe('of the newest snapshot that a restore would accept'),
+    restorePoint: TimeSchema.nullable().describe(
+      'when the snapshot was taken that `restore --latest` would choose',
+    ),
+    backupAt: TimeSchema.nullable()
+      .optional()
+      .describe('when the newest intact backup on the coordinator was taken; null: there is none'),
     snapshotDueAt: TimeSchema.nullable().describe(
       'when its first snapshot was due; null: it has no schedule',
     ),

@@ -8,7 +8,10 @@ export const SnapshotShownSchema = z
     ...SnapshotFactSchema.shape,
     opens: z.boolean().nullable().describe('whether the token on the host can open it; null: no host has it'),
     host: z.string().nullable().describe('the host that has it; null: there is only the copy'),
-    copied: TimeSchema.nullable().describe('since when the coordinator has had a copy; null: it has none'),
+    copied: TimeSchema.nullable().describe(
+      'since when the coordinator has had a copy; null: it has no intact one',
+    ),
+    damage: z.string().optional().describe("only a damaged copy is left of it: why that can't be read"),
   })
   .meta({ id: 'Snapshot' })
 /** See {@link SnapshotShownSchema}. */

@@ -93,7 +93,7 @@ export const ANSWERS: { readonly [K in RouteName]: Answers } = {
   'snapshot.delete': { good: NEW_PLAN, errors: ['snapshot.unknown', 'resource.conflict'] },
   'snapshot.restore': {
     good: NEW_PLAN,
-    errors: [...SNAPSHOT_CHOICE, 'resource.conflict', 'host.in-cluster', 'host.offline'],
+    errors: [...SNAPSHOT_CHOICE, 'copy.damaged', 'resource.conflict', 'host.in-cluster', 'host.offline'],
   },
   'copy.fetch': { good: 'The copy', media: FILE, errors: ['copy.unknown', 'copy.damaged', 'step.secret'] },
   'copy.standing': { good: 'How much has arrived', errors: ['copy.space'] },
@@ -102,7 +102,10 @@ export const ANSWERS: { readonly [K in RouteName]: Answers } = {
     errors: ['copy.range', 'copy.cut', 'copy.space', 'copy.damaged', 'step.secret'],
   },
   'copy.download': { good: 'The copy', media: FILE, errors: ['copy.unknown', 'copy.damaged', 'step.secret'] },
-  'copy.delete': { good: 'The name of the snapshot', errors: ['copy.unknown', 'resource.conflict'] },
+  'copy.delete': {
+    good: 'The name of the snapshot',
+    errors: ['copy.unknown', 'resource.conflict', 'snapshot.last'],
+  },
   'firing.list': { good: 'The times, newest first' },
   'certificate.list': { good: 'The certificates, by what uses them' },
   'version.list': { good: 'The versions, by cluster' },

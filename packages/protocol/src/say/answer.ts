@@ -69,19 +69,25 @@ const reconnecting = (live: Live, hosts: readonly LiveHost[], now: number): read
     : [plain('reconnecting', 'wait', [sentence, 'After 45 s, a host counts as silent.'])]
 }
 
+/** Snapshots on the servers are lost with them, so only the backup on the coordinator counts here. */
+const ifAllLost = (
+  { votes, restorePoint, backupAt = restorePoint }: LiveCluster,
+  clock: Sight['clock'],
+  now: number,
+): string => {
+  if (restorePoint === null) return 'It has no snapshot to restore yet.'
+  if (backupAt === null) return 'The coordinator has no backup of it yet.'
+  return `If it lost ${votes.of === 1 ? 'its server' : `all ${String(votes.of)}`}, you could restore it to ${clock(backupAt)}, ${span(now - backupAt)} ago.`
+}
+
 const wellOf = (cluster: LiveCluster, clock: Sight['clock'], now: number): readonly string[] => {
-  const { name, votes, restorePoint } = cluster
+  const { name, votes } = cluster
   const spare = spareOf(cluster)
   const sentence =
     spare > 0
       ? `All is well: ${name} can lose ${String(spare)} of its ${String(votes.of)} servers.`
       : `All is well: ${name} has ${count(votes.of, 'server')}, and can't lose any.`
-  return [
-    sentence,
-    restorePoint === null
-      ? 'It has no snapshot to restore yet.'
-      : `If it lost ${votes.of === 1 ? 'its server' : `all ${String(votes.of)}`}, you could restore it to ${clock(restorePoint)}, ${span(now - restorePoint)} ago.`,
-  ]
+  return [sentence, ifAllLost(cluster, clock, now)]
 }
 
 const allWell = (

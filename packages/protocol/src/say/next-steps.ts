@@ -1,6 +1,7 @@
 import type { Said, SaidCode } from '../said.ts'
 import { fill } from './render.ts'
 import { rangesToSet } from '../net/usual-ranges.ts'
+import { BACKUP_FIXES } from './backup-sentences.ts'
 import { CHECK_FIXES } from './check-sentences.ts'
 import { COMPATIBILITY_FIXES } from './compatibility-sentences.ts'
 import { NETWORK_FIXES } from './network-sentences.ts'
@@ -11,6 +12,7 @@ const FAULT = 'nothing is sent; this is a bug in Drover, so please report it wit
 
 /** What a person can do about each finding; the arguments are those of the finding. */
 export const NEXT_STEPS: Readonly<Record<FindingCode, string>> = {
+  ...BACKUP_FIXES,
   ...CHECK_FIXES,
   ...COMPATIBILITY_FIXES,
   ...NETWORK_FIXES,

@@ -1,4 +1,5 @@
 import { ADDON_SENTENCES } from './addon-sentences.ts'
+import { BACKUP_SENTENCES } from './backup-sentences.ts'
 import { CHECK_SENTENCES } from './check-sentences.ts'
 import { CHOICE_SENTENCES } from './choice-sentences.ts'
 import { COMPATIBILITY_SENTENCES } from './compatibility-sentences.ts'
@@ -22,6 +23,7 @@ export const SENTENCES = {
   ...WAIT_SENTENCES,
   ...VIP_SENTENCES,
   ...ADDON_SENTENCES,
+  ...BACKUP_SENTENCES,
   ...NETWORK_SENTENCES,
   ...NODE_SENTENCES,
   ...PORT_SENTENCES,

@@ -4,8 +4,9 @@ import { toPrune } from './to-prune.ts'
 
 const kept = (name: string, good = true, cluster = 'home'): SnapshotFact =>
   ({ name, cluster, grade: good ? 'consistent' : 'degraded', opens: true }) as SnapshotFact
+const NOW = Date.parse('2026-11-21T12:01:00Z')
 const pruned = (all: readonly SnapshotFact[], keep: number): readonly string[] =>
-  toPrune(all, { name: 'six', keep }, 'home').map(
+  toPrune(all, { name: 'six', keep }, { cluster: 'home', now: NOW }).map(
     ({ what, schedule, at }) => `${what} ${schedule} ${new Date(at).toISOString().slice(8, 16)}`,
   )
 
@@ -35,6 +36,20 @@ describe('toPrune', () => {
         1,
       ),
     ).toEqual([])
+  })
+
+  it('never lets snapshots dated in the future push out others, and removes them one at a time', () => {
+    const future = ['six-20261222t0000z', 'six-20261222t0600z', 'six-20261222t1200z'].map((name) =>
+      kept(name),
+    )
+    const all = [...future, kept('six-20261121t0600z'), kept('six-20261121t1200z')]
+    expect(pruned(all, 2)).toEqual(['prune six 22T00:00'])
+    expect(pruned(all, 5)).toEqual([])
+  })
+
+  it('keeps snapshots dated in the future while no other one is good', () => {
+    const all = [kept('six-20261222t0000z'), kept('six-20261222t0600z'), kept('six-20261121t1200z', false)]
+    expect(pruned(all, 1)).toEqual([])
   })
 
   it('leaves alone what others made, other schedules and other clusters', () => {

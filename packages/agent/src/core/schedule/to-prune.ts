@@ -13,22 +13,36 @@ const madeFor = (name: string, schedule: string): Time | null => {
   return firing?.schedule === schedule ? firing.at : null
 }
 
+type Made = { readonly at: Time; readonly good: boolean }
+
+/** Those that are older than the `keep` newest good ones; with fewer good ones, none. */
+const beyondKeep = (oldestFirst: readonly Made[], keep: number): readonly Made[] => {
+  const oldestKept = oldestFirst.filter(({ good }) => good).at(-keep)
+  return oldestKept === undefined ? [] : oldestFirst.filter(({ at }) => at < oldestKept.at)
+}
+
 /**
- * What a schedule made that is older than the `keep` newest good ones it made. Others' snapshots are neither
- * counted nor removed; with fewer good ones nothing is.
+ * The snapshots to remove after a schedule has taken one. Only the schedule's own are counted or removed.
+ * Snapshots dated in the future were taken before the clock was set back, so they never push out others; each
+ * new snapshot replaces one of them instead.
  */
 export const toPrune = (
   snapshots: readonly SnapshotFact[],
   schedule: Pick<Schedule, 'name' | 'keep'>,
-  cluster: string,
+  { cluster, now }: { readonly cluster: string; readonly now: Time },
 ): readonly Firing[] => {
-  const made = snapshots.flatMap((one) => {
-    const at = one.cluster === cluster ? madeFor(one.name, schedule.name) : null
-    return at === null ? [] : [{ at, good: isGoodSnapshot(one, cluster) }]
-  })
-  const good = made.filter((one) => one.good).toSorted((a, b) => b.at - a.at)
-  const oldest = good[schedule.keep - 1]
-  if (oldest === undefined) return []
-  const old = made.filter(({ at }) => at < oldest.at).toSorted((a, b) => a.at - b.at)
-  return old.map(({ at }) => ({ what: 'prune', schedule: schedule.name, at }))
+  const made = snapshots
+    .flatMap((one) => {
+      const at = one.cluster === cluster ? madeFor(one.name, schedule.name) : null
+      return at === null ? [] : [{ at, good: isGoodSnapshot(one, cluster) }]
+    })
+    .toSorted((a, b) => a.at - b.at)
+  const past = made.filter(({ at }) => at <= now)
+  const hasSurplus = past.some(({ good }) => good) && made.filter(({ good }) => good).length > schedule.keep
+  const future = hasSurplus ? made.filter(({ at }) => at > now).slice(0, 1) : []
+  return [...beyondKeep(past, schedule.keep), ...future].map(({ at }) => ({
+    what: 'prune',
+    schedule: schedule.name,
+    at,
+  }))
 }

@@ -26,10 +26,3 @@ export const newestFirst = <S extends Pick<Snapshot, 'at' | 'name'>>(all: readon
 /** The good ones of a cluster, newest first: consistent, and the token on the host opens them. */
 export const goodOnes = (all: readonly SnapshotFact[], cluster: string): readonly SnapshotFact[] =>
   newestFirst(all.filter((one) => isGoodSnapshot(one, cluster)))
-
-/** True where no good snapshot of the cluster would be left without this one. */
-export const isLastGood = (all: readonly SnapshotFact[], name: string): boolean => {
-  const cluster = all.find((one) => one.name === name)?.cluster ?? ''
-  const good = goodOnes(all, cluster)
-  return good.length === 1 && good[0]?.name === name
-}

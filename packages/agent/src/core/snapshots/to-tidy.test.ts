@@ -39,6 +39,11 @@ describe('toTidy', () => {
     expect(ask({ snapshots: ageing(1, 2, 3, 4, 5, 6, 7) }).snapshots).toEqual([])
   })
 
+  it("doesn't count snapshots dated in the future among the newest", () => {
+    const future = [1, 2, 3].map((number) => snapshot(`restored-${String(number)}`, -30))
+    expect(ask({ snapshots: [...future, ...ageing(10, 20, 30, 40)] }).snapshots).toEqual(['before-v1.40-1'])
+  })
+
   it('judges the data that restores set aside by the same rule, by itself', () => {
     const asides = [aside(2, 90), aside(3, 60), aside(4, 30), aside(5, 20), aside(6, 0)]
     expect(ask({ asides, snapshots: ageing(90) })).toEqual({

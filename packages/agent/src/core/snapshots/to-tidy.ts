@@ -26,8 +26,9 @@ const DAY = 86_400_000
 const isOwn = (name: string): boolean =>
   /^(?:before|restored)-/.test(name) && readFiringId(`sched-${name}`) === null
 
+/** What is dated in the future takes none of the `keep` places. */
 const old = (all: readonly Aside[], { keep, days, now }: TidyInput): readonly string[] =>
-  newestFirst(all)
+  newestFirst(all.filter(({ at }) => at <= now))
     .slice(keep)
     .filter(({ at }) => at < now - days * DAY)
     .map(({ name }) => name)

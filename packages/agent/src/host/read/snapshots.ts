@@ -55,20 +55,42 @@ export const readSnapshot = async (host: HostReader, name: string): Promise<Snap
   return snapshot?.name === name ? snapshot : null
 }
 
-/** All whole snapshots on this host, newest first; only their meta.json files are read. */
-export const readAllSnapshots = async (host: HostReader): Promise<readonly SnapshotFact[]> => {
-  const names = await snapshotNames(host)
-  if (names.length === 0) return []
-  const [tokens, ...all] = await Promise.all([
-    knownPrints(host),
-    ...names.map((name) => readSnapshot(host, name)),
-  ])
-  const whole = all.flatMap((snapshot) =>
-    snapshot === null ? [] : [{ ...snapshot, opens: tokens.includes(snapshot.token) }],
-  )
-  return newestFirst(whole)
+/** True where the data file exists and has the recorded size. Its checksum takes too long for every report. */
+const hasData = async (host: HostReader, snapshot: Snapshot): Promise<boolean> =>
+  (await host.files.stat(snapshotFile(snapshot)))?.bytes === snapshot.bytes
+
+/** Like {@link readSnapshot}, but also null where the data file is missing or has another size. */
+export const readCompleteSnapshot = async (host: HostReader, name: string): Promise<Snapshot | null> => {
+  const snapshot = await readSnapshot(host, name)
+  return snapshot !== null && (await hasData(host, snapshot)) ? snapshot : null
 }
 
-/** The newest whole snapshots on this host, as many as a host reports. */
+const readFacts = async (
+  host: HostReader,
+  read: (name: string) => Promise<Snapshot | null>,
+): Promise<readonly SnapshotFact[]> => {
+  const names = await snapshotNames(host)
+  if (names.length === 0) return []
+  const [tokens, ...all] = await Promise.all([knownPrints(host), ...names.map(read)])
+  return newestFirst(
+    all.flatMap((snapshot) =>
+      snapshot === null ? [] : [{ ...snapshot, opens: tokens.includes(snapshot.token) }],
+    ),
+  )
+}
+
+/**
+ * All snapshots on this host, newest first, for retention. One without its data counts as degraded: it pushes
+ * out no other, and its folder is removed when its time comes.
+ */
+export const readAllSnapshots = (host: HostReader): Promise<readonly SnapshotFact[]> =>
+  readFacts(host, async (name) => {
+    const snapshot = await readSnapshot(host, name)
+    return snapshot === null || (await hasData(host, snapshot))
+      ? snapshot
+      : { ...snapshot, grade: 'degraded' }
+  })
+
+/** The newest complete snapshots on this host, as many as a host reports. */
 export const readSnapshots = async (host: HostReader): Promise<SnapshotFact[]> =>
-  (await readAllSnapshots(host)).slice(0, MOST_SNAPSHOTS)
+  (await readFacts(host, (name) => readCompleteSnapshot(host, name))).slice(0, MOST_SNAPSHOTS)

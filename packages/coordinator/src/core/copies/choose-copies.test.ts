@@ -41,6 +41,7 @@ const input = ({ copies = [], ...about }: About): CopyInput => ({
   copies: by(HOST, ...copies),
   asked: new Set((about.held ?? []).map(({ snapshot }) => snapshot.name).filter(isAsked)),
   failed: () => 0,
+  clockOf: () => NOW,
   ...about,
 })
 const missing = (about: About): string[] => missingCopies(input(about)).map(({ snapshot }) => snapshot.name)
@@ -120,6 +121,49 @@ describe('copies that are spare', () => {
   it('are none that somebody asked for, and none for a bad one', () => {
     expect(spare({ copies: [ASKED, A, B] })).toEqual([])
     expect(spare({ held: on(fact('snapshot-9', 9, { grade: 'degraded' })), copies: [A, B] })).toEqual([])
+  })
+})
+
+describe('copies that are damaged', () => {
+  const damaged = (...all: readonly SnapshotFact[]): readonly KnownCopy[] =>
+    by(HOST, ...all).map((copy) => ({ ...copy, damage: 'truncated' }))
+
+  it('are made again where a server has the snapshot', () => {
+    const copies = [...by(HOST, A), ...damaged(B)]
+    expect(missingCopies({ ...input({ held: on(A, B) }), copies })).toEqual(on(B))
+  })
+
+  it('replace no intact copy, and are pruned like any other', () => {
+    expect(spareCopies({ ...input({}), copies: [...by(HOST, A), ...damaged(B, C)] })).toEqual([])
+    expect(spareCopies({ ...input({}), copies: [...damaged(A), ...by(HOST, B, C)] })).toEqual(damaged(A))
+  })
+})
+
+describe('snapshots that are dated in the future', () => {
+  const MONTH = 30 * 86_400_000
+  const FUTURE = [1, 2, 3].map((number) => fact(`future-${String(number)}`, MONTH + number))
+  const names = (all: readonly KnownCopy[]): string[] => all.map(({ snapshot }) => snapshot.name)
+
+  it("are copied while their server's clock is still ahead, but not after it was corrected", () => {
+    const about = { held: on(...FUTURE), copies: [A] }
+    expect(missing({ ...about, clockOf: () => MONTH + 3 })).toEqual(['future-3', 'future-2'])
+    expect(missing(about)).toEqual([])
+  })
+
+  it('are copied where there is no other backup', () => {
+    expect(missing({ held: on(...FUTURE) })).toEqual(['future-3', 'future-2'])
+  })
+
+  it('push out only each other, also once their date has come', () => {
+    for (const now of [NOW, 2 * MONTH])
+      expect(spare({ copies: [A, B, ...FUTURE], now })).toEqual(['future-1'])
+    expect(missing({ held: on(C), copies: [A, ...FUTURE] })).toEqual(['snapshot-3'])
+  })
+
+  it('are replaced by the copies that arrive after them', () => {
+    const later = by(HOST, A, B).map((copy) => ({ ...copy, since: NOW + 1 }))
+    const copies = [...by(HOST, ...FUTURE.slice(2)), ...later]
+    expect(names(spareCopies({ ...input({}), copies }))).toEqual(['future-3'])
   })
 })
 

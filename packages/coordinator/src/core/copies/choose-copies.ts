@@ -6,6 +6,7 @@ import {
   type SnapshotFact,
   type Time,
 } from '@drover/protocol'
+import { isMisdated } from './misdated.ts'
 
 /** Copies of what nobody asked for that stay where the spec has no schedule that says how many. */
 export const KEPT_WITHOUT_SCHEDULE = 8
@@ -27,16 +28,26 @@ export type KnownCopy = {
   readonly since: Time
   readonly from: HostId | null
   readonly word: CopyWord
+  /** When it was last read to its end; absent: not since the coordinator started. */
+  readonly checkedAt?: Time
+  /** Why it failed that check. A damaged copy isn't a backup, but its file stays until it is replaced. */
+  readonly damage?: string
 }
 
-/** What copies are chosen from. */
-export type CopyInput = {
-  readonly cluster: string
+/** What decides which copies stay. */
+export type Retention = {
   readonly now: Time
   /** How many stay of those that nobody asked for. */
   readonly keep: number
-  readonly held: readonly HeldSnapshot[]
   readonly copies: readonly KnownCopy[]
+}
+
+/** What copies are chosen from. */
+export type CopyInput = Retention & {
+  readonly cluster: string
+  readonly held: readonly HeldSnapshot[]
+  /** The time on a host's own clock. */
+  readonly clockOf: (host: HostId) => Time
   /** Names of snapshots on hosts that persons asked for. */
   readonly asked: ReadonlySet<string>
   /** How often in a row a host did not bring one. */
@@ -56,23 +67,38 @@ const isSameOccasion = (copy: Snapshot, { datastore, incarnation, token }: Snaps
   copy.incarnation === incarnation &&
   copy.token === token
 
-/** A copy gives way to another snapshot of its name only where its own host took that, later. */
+/** An intact copy gives way to another snapshot of its name only where its own host took that, later. */
 const mayTakePlace = (copy: KnownCopy | undefined, { host, snapshot }: HeldSnapshot): boolean =>
   copy === undefined ||
+  copy.damage !== undefined ||
   ((copy.from ?? host) === host &&
     copy.snapshot.sha256 !== snapshot.sha256 &&
     copy.snapshot.at < snapshot.at &&
     !isSameOccasion(copy.snapshot, snapshot))
 
+/**
+ * A snapshot that is in the future by its own host's clock is of unknown age, and would be copied again each
+ * time it was pruned. It is only wanted where a person asked for it, or there is no other backup.
+ */
+const isWanted = (
+  { cluster, copies, asked, clockOf }: CopyInput,
+  { host, snapshot }: HeldSnapshot,
+): boolean =>
+  isGoodSnapshot(snapshot, cluster) &&
+  (!isMisdated(snapshot, clockOf(host)) ||
+    asked.has(snapshot.name) ||
+    copies.every(({ damage }) => damage !== undefined))
+
 /** Of one name one host brings its snapshot: who failed least, then who has brought none for longest. */
-const bringers = ({ cluster, held, copies, failed }: CopyInput): readonly HeldSnapshot[] => {
+const bringers = (input: CopyInput): readonly HeldSnapshot[] => {
+  const { held, copies, failed } = input
   const byName = new Map(copies.map((copy) => [copy.snapshot.name, copy]))
   const lastBy = (host: HostId): Time =>
     Math.max(0, ...copies.filter(({ from }) => from === host).map(({ snapshot }) => snapshot.at))
   const chosen = new Map<string, HeldSnapshot>()
   for (const one of held) {
     const { name } = one.snapshot
-    if (!isGoodSnapshot(one.snapshot, cluster) || !mayTakePlace(byName.get(name), one)) continue
+    if (!isWanted(input, one) || !mayTakePlace(byName.get(name), one)) continue
     const other = chosen.get(name)
     const order =
       other === undefined
@@ -85,14 +111,29 @@ const bringers = ({ cluster, held, copies, failed }: CopyInput): readonly HeldSn
   return [...chosen.values()]
 }
 
+const hasWrongDate = ({ snapshot, since }: KnownCopy): boolean => isMisdated(snapshot, since)
+
+/**
+ * The intact copies that are newer than one of a list sorted newest first. A misdated copy never counts
+ * against one with a good date, and is older than those that arrived after it.
+ */
+const newerThan = (one: KnownCopy, sorted: readonly KnownCopy[]): readonly KnownCopy[] => {
+  const place = sorted.indexOf(one)
+  return sorted.filter((other, index) => {
+    if (other.damage !== undefined) return false
+    if (hasWrongDate(other) === hasWrongDate(one)) return index < place
+    return hasWrongDate(one) && other.since > one.since
+  })
+}
+
 /**
  * Without those that newer ones have taken the place of: so many as stay must be newer, and not by the word
  * of one other host, however many that tells of.
  */
-const worthKeeping = <T extends KnownCopy>(all: readonly T[], { keep, now }: CopyInput): readonly T[] => {
+const worthKeeping = <T extends KnownCopy>(all: readonly T[], { keep, now }: Retention): readonly T[] => {
   const counted = newestFirst(all.filter(({ word }) => word !== 'asked'))
   const isSpare = (one: T): boolean => {
-    const newer = counted.slice(0, counted.indexOf(one))
+    const newer = newerThan(one, counted)
     const byOthers = new Map<HostId | null, number>()
     for (const { from } of newer) if (from !== one.from) byOthers.set(from, (byOthers.get(from) ?? 0) + 1)
     const oneWord = now - one.since < WITHOUT_A_SECOND_WORD ? Math.max(0, ...byOthers.values()) : 0
@@ -121,7 +162,7 @@ export const missingCopies = (input: CopyInput): readonly HeldSnapshot[] => {
  * The copies that newer copies have taken the place of; a newer snapshot that is not copied yet takes
  * nobody's.
  */
-export const spareCopies = (input: CopyInput): readonly KnownCopy[] => {
+export const spareCopies = (input: Retention): readonly KnownCopy[] => {
   const worth = new Set(worthKeeping(input.copies, input))
   return input.copies.filter((copy) => !worth.has(copy))
 }

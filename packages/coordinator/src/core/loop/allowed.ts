@@ -126,6 +126,16 @@ const namesNewCa = ({ phases }: Forecast, { kind, why }: Action): boolean =>
     ),
   )
 
+/** Who approved a restore has approved that the Nodes of former members are deleted. */
+const deletesStaleNode = ({ phases, settled }: Forecast, { kind, params }: Action): boolean =>
+  kind === 'node.delete' &&
+  !Object.hasOwn(settled.roles, params.member) &&
+  phases.some(({ lines }) =>
+    lines.some(
+      ({ action }) => action.kind === 'k3s.restore' && action.params.incarnation === params.incarnation,
+    ),
+  )
+
 /** A run counts by itself: whoever has it go on allows as many attempts again. */
 const ofRequest = ({ run, tried }: ApprovalContext, { key }: Action): Allowance =>
   byCount((run !== null && isActive(run) ? run.attempts : tried)[key]?.sent ?? 0, 1, RETRIES)
@@ -160,7 +170,7 @@ const judge = (action: Action, context: ApprovalContext, approved: Approved): Al
   if (takesBack(action)) return 'yes'
   if (servesRequest(action) || cleansLost(context, action)) return ofRequest(context, action)
   if (run === null || forecast === null || !isActive(run)) return 'ask'
-  return namesNewCa(forecast, action)
+  return namesNewCa(forecast, action) || deletesStaleNode(forecast, action)
     ? ofRequest(context, action)
     : ofRun({ ...context, run, forecast }, approved, action)
 }

@@ -8,7 +8,7 @@ import {
   say,
 } from '@drover/protocol'
 import { finding } from '../findings/finding.ts'
-import { deletionOf } from '../requests.ts'
+import { deletionOf, restoreOf } from '../requests.ts'
 import { membersOf } from '../servers/members.ts'
 import { nameOf } from '../servers/name-of.ts'
 
@@ -28,15 +28,22 @@ const isLeftBehind = ({ settled, view }: PlanInput, { kind, params }: Action): b
   params.ip !== settled.node[params.member]?.ip &&
   view.hosts[params.member]?.own.k3s?.wasActive === false
 
+/** The Node of a host without a role, while a restore is open. */
+const isStaleNode = (input: PlanInput, { kind, params }: Action): boolean =>
+  kind === 'node.delete' &&
+  restoreOf(input) !== undefined &&
+  membersOf(input).every(({ id, name }) => id !== params.member && name !== params.node)
+
 /**
- * Only a host that the spec no longer means is taken out, a learner that etcd itself lists as one, or a
- * member that its host has left behind.
+ * Only a host that the spec no longer means is taken out, a learner that etcd itself lists as one, a member
+ * that its host has left behind, or a Node that a restore brought back.
  */
 const findUnasked = (input: PlanInput, actions: readonly Action[]): readonly Finding[] =>
   actions.flatMap((action) => {
     const taken = takenBy(action)
     if (taken === null || input.settled.leaving?.includes(taken) === true || isLeftBehind(input, action))
       return []
+    if (isStaleNode(input, action)) return []
     if (isLearnerOnly(action) && input.view.hosts[taken]?.heard.listed === 'learner') return []
     return [finding('fatal', say('finding.unasked-removal', { host: nameOf(input, taken) }), [taken])]
   })

@@ -1,0 +1,284 @@
+import { existsSync, readFileSync, renameSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { Readable } from 'node:stream'
+import { answers, utcClock } from '@drover/protocol/say'
+import { copySealer } from '@drover/protocol/node'
+import { startTestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
+import { sealWhole, snapshotOf } from '@drover/test/kit/coordinator/copy-order.ts'
+import { SMALL } from '@drover/test/kit/coordinator/drive.ts'
+import { cutHost, SNAPSHOT_BYTES } from '@drover/test/kit/coordinator/scripted-host.ts'
+import { findingsIn, useBackups } from '@drover/test/kit/coordinator/use-backups.ts'
+import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
+import { beforeEach, describe, expect, it, vi } from 'vitest'
+import { isCause } from '../core/notify/notices.ts'
+import { checkCopies } from './check-copies.ts'
+import { copyKeyOf } from './copy-keys.ts'
+import { deleteQueuedCopies } from './delete-copies.ts'
+import { pruneCopies } from './prune-copies.ts'
+import { takeCopy } from './take-copy.ts'
+
+const HOUR = 3_600_000
+const SPEC = SMALL.replace('snapshots: false', 'snapshots: { schedule: "0 * * * *", keep: 2 }')
+const world = useSite()
+const { take, forget, pass, api, live, overview } = useBackups(world)
+
+const server = () => world.site.hosts[0]
+const now = (): number => world.coordinator.clock.now()
+/** The server takes a snapshot an hour later, and uploads it. */
+const backUp = async (name: string, aheadMs = 0): Promise<number> => {
+  world.coordinator.clock.advance(HOUR)
+  const at = now() + aheadMs
+  take(name, [server()], at)
+  await pass(3)
+  return at
+}
+const fileOf = (name: string): string =>
+  join(world.coordinator.context.copies.placeOf('home'), `${name}.copy`)
+const stored = async (): Promise<string[]> =>
+  (await world.coordinator.context.copies.list()).map(({ snapshot }) => snapshot.name).toSorted()
+const check = (): Promise<void> => checkCopies(world.coordinator.context, new AbortController().signal)
+const prune = async (): Promise<void> => {
+  const { context } = world.coordinator
+  for (const cluster of context.world.clusters.values()) await pruneCopies(context, cluster)
+}
+const status = async () => answers(await overview(), { clock: utcClock(now()) }, now())[0]
+const findings = async (): Promise<string[]> =>
+  ((await live())?.findings ?? []).map(({ level, said }) => `${level} ${said.code}`)
+const restoreLatest = () => api('POST /api/v1/clusters/home/restoration', { snapshot: null })
+const deleteCopy = (name: string) => api(`DELETE /api/v1/clusters/home/snapshots/${name}/copy`)
+const restart = async (): Promise<void> => {
+  const { root, clock } = world.coordinator
+  await world.coordinator.stop()
+  world.coordinator = await startTestCoordinator({ root, clock })
+}
+const failUploads = (message: string): void => {
+  server().script = ({ kind }) => (kind === 'snapshot.copy' ? { code: 'copy.space', message } : null)
+}
+
+beforeEach(async () => {
+  await world.approve(await world.forecast(SPEC))
+  await world.until('done')
+})
+
+describe("when uploads don't arrive", () => {
+  it('status, an alert and a metric report the age of the newest backup, until one arrives', async () => {
+    const at = await backUp('first')
+    expect((await status()).kind).toBe('well')
+    failUploads('the disk is full')
+    for (const name of ['a', 'b', 'c']) {
+      forget(server(), 'first', 'a', 'b')
+      await backUp(name)
+    }
+    const late = await status()
+    expect(late.sentence).toMatch(/newest backup of home is 3 h old.*the disk is full/)
+    expect(isCause(late)).toBe(true)
+    expect((await api('GET /metrics')).text).toContain(
+      `drover_backup_timestamp_seconds{cluster="home"} ${String(at / 1000)}`,
+    )
+    server().script = () => null
+    await backUp('d')
+    expect((await status()).kind).toBe('well')
+  })
+
+  it('status promises no restore that depends on the lost server, and the restore point goes with it', async () => {
+    failUploads('the disk is full')
+    const at = await backUp('a')
+    expect(await live()).toMatchObject({ restorePoint: at, backupAt: null })
+    expect((await status()).lines).toEqual(['The coordinator has no backup of it yet.'])
+    await backUp('b')
+    expect(await findings()).toEqual(['asks finding.backup-missing'])
+    await cutHost(world.coordinator, server())
+    world.coordinator.clock.advance(60_000)
+    expect(await live()).toMatchObject({ restorePoint: null })
+    expect((await restoreLatest()).json['message']).toContain('the newest, b, is only on node-1')
+  })
+})
+
+it.each(['paused', 'asking'])('backups go on while a run is %s', async (state) => {
+  server().script = ({ kind }) => (kind === 'schedule.set' ? { code: 'schedule.unknown' } : null)
+  const run = await world.approve(await world.forecast(SPEC.replace('keep: 2', 'keep: 3')))
+  if (state === 'paused') await api(`POST /api/v1/runs/${String(run.json['id'])}/pause`, {})
+  await world.until(state)
+  await backUp('a')
+  expect([await stored(), (await live())?.run?.state]).toEqual([['a'], state])
+})
+
+describe("after a server's clock was a month ahead", () => {
+  it('new snapshots are backed up and restored, and the misdated ones are reported and then pruned', async () => {
+    await backUp('before')
+    const { live: hosts } = world.coordinator.context.world
+    const setOffset = (clockOffsetMs: number): unknown =>
+      hosts.set(server().id, { online: true, onlineAt: 0, ...hosts.get(server().id), clockOffsetMs })
+    setOffset(720 * HOUR)
+    for (const name of ['future-1', 'future-2']) await backUp(name, 720 * HOUR)
+    await prune()
+    expect(await stored()).toEqual(['before', 'future-1', 'future-2'])
+    setOffset(0)
+    await backUp('after-1')
+    const at = await backUp('after-2')
+    await prune()
+    await pass(3)
+    expect(await stored()).toEqual(['after-1', 'after-2'])
+    expect(await findings()).toEqual(['asks finding.snapshot-future'])
+    expect(await live()).toMatchObject({ restorePoint: at, backupAt: at })
+    const planned = findingsIn(await restoreLatest())
+    expect(
+      planned.flatMap(({ code, args }) =>
+        args['snapshot'] === undefined ? [] : [`${code} ${String(args['snapshot'])}`],
+      ),
+    ).toEqual([
+      'finding.restore-age after-2',
+      'finding.restore-newer future-2',
+      'finding.restore-newer future-1',
+    ])
+  })
+})
+
+describe('a damaged backup', () => {
+  const flipBit = (file: string): void => {
+    const bytes = readFileSync(file)
+    writeFileSync(
+      file,
+      bytes.map((byte, at) => (at === bytes.length - 30 ? byte ^ 1 : byte)),
+    )
+  }
+
+  it.each<[string, (file: string) => void, number]>([
+    ['missing', (file) => rmSync(file), 0],
+    ['truncated', (file) => truncateSync(file, 2000), 0],
+    ['corrupted', flipBit, 24 * HOUR],
+  ])('that is %s is found, and copied again from the server', async (_what, damage, afterMs) => {
+    const at = await backUp('a')
+    const intact = readFileSync(fileOf('a'))
+    damage(fileOf('a'))
+    world.coordinator.clock.advance(afterMs)
+    await check()
+    expect(await live()).toMatchObject({ backupAt: null })
+    expect(await findings()).toContain('asks finding.backup-damaged')
+    await pass(3)
+    expect(readFileSync(fileOf('a')).equals(intact)).toBe(true)
+    expect(await live()).toMatchObject({ backupAt: at })
+    expect(Object.keys(server().facts.snapshots)).toEqual(['a'])
+  })
+
+  it('is found by a download, whose error names no remedy that deletes the original', async () => {
+    await backUp('a')
+    truncateSync(fileOf('a'), 2000)
+    const answer = await api('GET /api/v1/clusters/home/snapshots/a/copy')
+    expect(answer).toMatchObject({ status: 422, json: { code: 'copy.damaged' } })
+    expect(answer.text).not.toContain('delete')
+    expect(await live()).toMatchObject({ backupAt: null })
+    expect((await deleteCopy('a')).status).toBe(200)
+  })
+
+  it('is passed over by a restore, is listed as damaged, and counts again once it can be read', async () => {
+    const [first, second] = [await backUp('a'), await backUp('b')]
+    forget(server(), 'a', 'b')
+    await pass(1)
+    renameSync(fileOf('b'), `${fileOf('b')}.away`)
+    await check()
+    expect(await live()).toMatchObject({ restorePoint: first })
+    expect(JSON.parse((await api('GET /api/v1/snapshots')).text)).toMatchObject([
+      { name: 'b', copied: null, damage: "the copy's file is missing" },
+      { name: 'a' },
+    ])
+    expect(findingsIn(await restoreLatest())).toContainEqual(
+      expect.objectContaining({ code: 'finding.restore-newer-unusable' }),
+    )
+    expect(await api('POST /api/v1/clusters/home/restoration', { snapshot: 'b' })).toMatchObject({
+      json: { code: 'copy.damaged' },
+    })
+    renameSync(`${fileOf('b')}.away`, fileOf('b'))
+    world.coordinator.clock.advance(HOUR)
+    await check()
+    expect(await live()).toMatchObject({ restorePoint: second })
+  })
+
+  it('pushes out no intact one, also right after a restart', async () => {
+    for (const name of ['a', 'b', 'c']) await backUp(name)
+    flipBit(fileOf('c'))
+    await restart()
+    await prune()
+    await check()
+    await prune()
+    expect(await stored()).toEqual(['a', 'b', 'c'])
+  })
+})
+
+it('a download is logged as a download', async () => {
+  await backUp('a')
+  const headers = { host: '10.0.0.1:8443', authorization: `Bearer ${world.admin}` }
+  const answer = await world.coordinator.app.inject({
+    url: '/api/v1/clusters/home/snapshots/a/copy',
+    headers,
+  })
+  expect(answer.rawPayload.equals(SNAPSHOT_BYTES)).toBe(true)
+  expect(world.coordinator.lines.map(({ sentence }) => sentence)).toContain(
+    'the copy of snapshot a is being downloaded',
+  )
+})
+
+it('a complete upload is kept when reading it fails for a moment', async () => {
+  const { context } = world.coordinator
+  const snapshot = snapshotOf(SNAPSHOT_BYTES)
+  const sealed = sealWhole(copySealer(snapshot, copyKeyOf(context.keys.kek, snapshot)), SNAPSHOT_BYTES)
+  await context.copies.append(snapshot, 0, Readable.from([sealed]))
+  vi.spyOn(context.copies, 'read').mockRejectedValueOnce(new Error('EMFILE'))
+  await expect(takeCopy(context, snapshot, server().id)).rejects.toThrow('EMFILE')
+  await takeCopy(context, snapshot, server().id)
+  expect(await stored()).toEqual([snapshot.name])
+})
+
+describe('removing backups', () => {
+  it('refuses the last good snapshot, also where two are deleted at once', async () => {
+    for (const name of ['a', 'b']) await backUp(name)
+    forget(server(), 'a', 'b')
+    await pass(1)
+    const both = await Promise.all([deleteCopy('a'), deleteCopy('b')])
+    expect(both.flatMap(({ json }) => json['code'] ?? [])).toEqual(['snapshot.last'])
+    expect(await stored()).toHaveLength(1)
+  })
+
+  it("doesn't hold the global lock while the store is busy", async () => {
+    for (const name of ['a', 'b', 'c']) await backUp(name)
+    const { context } = world.coordinator
+    const { remove } = context.copies
+    // A turn inside a turn throws.
+    vi.spyOn(context.copies, 'remove').mockImplementation(async (...args) => {
+      await context.turn(() => Promise.resolve())
+      return remove(...args)
+    })
+    await prune()
+    forget(server(), 'a', 'b')
+    await pass(1)
+    expect((await deleteCopy('b')).status).toBe(200)
+    expect(await stored()).toEqual(['c'])
+  })
+
+  it("keeps a backup listed whose file can't be removed, and removes it on the next attempt", async () => {
+    for (const name of ['a', 'b', 'c']) await backUp(name)
+    const { context } = world.coordinator
+    vi.spyOn(context.copies, 'remove').mockRejectedValueOnce(new Error('EROFS'))
+    await expect(prune()).rejects.toThrow('EROFS')
+    expect(context.world.copies.size).toBe(3)
+    await prune()
+    expect([context.world.copies.size, await stored()]).toEqual([2, ['b', 'c']])
+  })
+
+  it('spares the backup that a planned restore needs', async () => {
+    for (const name of ['a', 'b', 'c']) await backUp(name)
+    await api('POST /api/v1/clusters/home/restoration', { snapshot: 'a' })
+    await prune()
+    expect(await stored()).toEqual(['a', 'b', 'c'])
+  })
+
+  it('removes the backup of a deleted snapshot even if the coordinator stops in between', async () => {
+    for (const name of ['a', 'b']) await backUp(name)
+    await world.approve(await api('POST /api/v1/clusters/home/snapshots/a/deletion', {}))
+    await world.until('done')
+    await restart()
+    expect(existsSync(fileOf('a'))).toBe(true)
+    await deleteQueuedCopies(world.coordinator.context)
+    expect(await stored()).toEqual(['b'])
+  })
+})

@@ -1,0 +1,35 @@
+import { NameSchema, type Rule, say } from '@drover/protocol'
+import { makeAction } from '../actions/action.ts'
+import { isApiUp } from '../servers/api-up.ts'
+import { isReachable } from '../servers/facts.ts'
+import { seedOf } from '../servers/members.ts'
+import { waitApi } from '../waits/wait.ts'
+import { ruleResult } from './rule-result.ts'
+
+/**
+ * Deletes the Nodes that a snapshot brought back of hosts that are no longer members. A plan can't list them,
+ * because they only show once the restored API is up.
+ */
+export const deleteStaleNodes: Rule = {
+  independent: false,
+  decide: (input) => {
+    const { staleNodes = [], spec, settled } = input
+    const seed = seedOf(input)
+    if (seed === undefined || staleNodes.length === 0) return { kind: 'done' }
+    if (!isApiUp(input) || !isReachable(input, seed)) return ruleResult([], [waitApi(seed)])
+    const actions = staleNodes.map(({ host, node, role }) => {
+      const params = {
+        cluster: spec.cluster,
+        incarnation: settled.incarnation,
+        member: host,
+        node: NameSchema.parse(node),
+        role,
+      }
+      return {
+        ...makeAction(['node.delete', seed.id], params, say('why.node.stale', { host: node })),
+        change: host,
+      }
+    })
+    return ruleResult(actions, [])
+  },
+}

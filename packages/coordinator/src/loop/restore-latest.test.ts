@@ -1,0 +1,113 @@
+import { render } from '@drover/protocol'
+import { driveUntil, enrolLarge, LARGE, runState } from '@drover/test/kit/coordinator/drive.ts'
+import {
+  cutHost,
+  enrolHost,
+  makeScriptedHost,
+  type ScriptedHost,
+} from '@drover/test/kit/coordinator/scripted-host.ts'
+import { findingsIn, useBackups } from '@drover/test/kit/coordinator/use-backups.ts'
+import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
+import { beforeEach, describe, expect, it } from 'vitest'
+
+const world = useSite(enrolLarge)
+const { take, pass, api, live } = useBackups(world)
+const hosts = (...names: readonly string[]): ScriptedHost[] =>
+  world.site.hosts.filter(({ name }) => names.includes(name))
+const restore = (body: object) => api('POST /api/v1/clusters/home/restoration', { snapshot: null, ...body })
+const minutesLater = (minutes: number): number => {
+  world.coordinator.clock.advance(minutes * 60_000)
+  return world.coordinator.clock.now()
+}
+const lose = async (...names: readonly string[]): Promise<void> => {
+  for (const host of hosts(...names)) await cutHost(world.coordinator, host)
+  minutesLater(1)
+  await pass(1)
+}
+const shared = { at: 0 }
+
+beforeEach(async () => {
+  await world.approve(await world.forecast(LARGE))
+  await world.until('done')
+  shared.at = minutesLater(1)
+  take('shared', hosts('node-1', 'node-3', 'node-4'))
+  await pass(3)
+})
+
+describe('restore --latest with three servers', () => {
+  it('states the age, and names each newer snapshot with the reason and the command that restores it', async () => {
+    take('unconfirmed', hosts('node-1'), minutesLater(10))
+    await pass(3)
+    for (const host of hosts('node-3')) host.script = () => ({ code: 'copy.unreached' })
+    take('stranded', hosts('node-3'), minutesLater(10))
+    await pass(1)
+    await lose('node-3', 'node-4')
+    const without = ['node-3', 'node-4']
+    const text = findingsIn(await restore({ without }))
+      .map(render)
+      .join('\n')
+    expect(text).toContain('snapshot shared is 21 min old')
+    expect(text).toMatch(
+      /snapshot unconfirmed .* by only one server.* drover restore home --snapshot unconfirmed --without node-3 node-4$/m,
+    )
+    expect(text).toMatch(
+      /snapshot stranded .* only on node-3.* bring node-3 back and run drover restore home --snapshot stranded --without node-4$/m,
+    )
+    expect((await restore({ snapshot: 'unconfirmed', without })).status).toBe(201)
+    expect((await restore({ snapshot: 'stranded', without })).status).toBe(404)
+  })
+
+  it('takes the restore point that the web page and the metrics show', async () => {
+    take('unconfirmed', hosts('node-1'), minutesLater(3))
+    await pass(3)
+    expect(findingsIn(await restore({}))).toContainEqual({
+      code: 'finding.restore-age',
+      args: expect.objectContaining({ snapshot: 'shared' }) as unknown,
+    })
+    expect(await live()).toMatchObject({ restorePoint: shared.at })
+    expect((await api('GET /metrics')).text).toContain(
+      `drover_restore_point_timestamp_seconds{cluster="home"} ${String(shared.at / 1000)}`,
+    )
+  })
+
+  it("takes another server's snapshot of the same time where the first server's is degraded", async () => {
+    take('newer', hosts('node-1', 'node-3'), minutesLater(3))
+    for (const host of hosts('node-1')) {
+      const { stamp = (one) => one } = host
+      host.stamp = (one) => ({ ...stamp(one), ...(one.name === 'newer' ? { grade: 'degraded' } : {}) })
+    }
+    await pass(1)
+    expect(
+      findingsIn(await restore({}))
+        .map(render)
+        .join('\n'),
+    ).toMatch(/snapshot newer is .*node-3 has the snapshot/s)
+  })
+
+  it('needs no second report once a restore has left one server', async () => {
+    await lose('node-3', 'node-4')
+    await world.approve(await restore({ without: ['node-3', 'node-4'] }))
+    await world.until('done')
+    const at = minutesLater(3)
+    take('later', hosts('node-1'), at)
+    await pass(1)
+    expect(await live()).toMatchObject({ restorePoint: at })
+  })
+})
+
+it('a restore deletes the Nodes of former members, removed ones too, and no Node that Drover never knew', async () => {
+  const { coordinator, site } = world
+  for (const [index, name] of ['left', 'removed'].entries())
+    await enrolHost(coordinator, makeScriptedHost({ name, ip: `10.0.0.2${String(index)}` }))
+  expect((await api('DELETE /api/v1/hosts/removed')).status).toBe(200)
+  site.hosts[0].script = ({ kind, params }) => {
+    if (kind === 'k3s.restore')
+      for (const name of ['left', 'removed', 'by-hand'])
+        site.nodes[name] = { ready: true, cordoned: false, version: '', ip: '' }
+    if (kind === 'node.delete') Reflect.deleteProperty(site.nodes, (params as { node: string }).node)
+    return null
+  }
+  await world.approve(await restore({}))
+  await driveUntil(coordinator, site, { until: () => runState(coordinator) === 'done' })
+  expect(Object.keys(site.nodes).toSorted()).toEqual(['by-hand', 'node-1', 'node-2', 'node-3', 'node-4'])
+})

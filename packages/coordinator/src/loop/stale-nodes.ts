@@ -1,0 +1,28 @@
+import type { PlanInput } from '@drover/protocol'
+import type { Context } from '../context.ts'
+import { isSnapshotInPlace, restoreOf } from '../core/planner/requests.ts'
+import { gone } from '../enrol/gone.ts'
+import { type HostRow, readHosts } from '../store/hosts.ts'
+import { hostlessNodes } from '../world/hostless-nodes.ts'
+
+/** Such a host may have been joined by hand, so its Node isn't Drover's to delete. */
+const hasOwnK3s = ({ inventory, facts }: HostRow): boolean =>
+  (inventory.sections.state?.foreignK3s.length ?? 0) > 0 && (facts?.value.facts.claim ?? null) === null
+
+/**
+ * Adds the Nodes that a restore has brought back of hosts that are no longer members, removed hosts included.
+ * Nodes of machines that Drover never knew are left alone.
+ */
+export const withStaleNodes = async ({ db, world }: Context, input: PlanInput): Promise<PlanInput> => {
+  const cluster = world.clusters.get(input.spec.cluster)
+  if (cluster === undefined || restoreOf(input) === undefined || !isSnapshotInPlace(input)) return input
+  const nodes = hostlessNodes(world, cluster)
+  if (nodes.length === 0) return input
+  const hosts = (await readHosts(db)).toSorted((a, b) => b.enrolledAt - a.enrolledAt)
+  const staleNodes = nodes.flatMap(({ name, etcdIsVoter }) => {
+    const stored = hosts.find((host) => host.name === name || host.name === gone({ ...host, name }).name)
+    if (stored === undefined || hasOwnK3s(world.hosts.get(stored.id) ?? stored)) return []
+    return [{ host: stored.id, node: name, role: etcdIsVoter === undefined ? 'agent' : 'server' } as const]
+  })
+  return { ...input, staleNodes }
+}

@@ -1,0 +1,35 @@
+import type { Snapshot, Time } from '@drover/protocol'
+import type { KnownCopy } from '../core/copies/choose-copies.ts'
+import { isMisdated } from '../core/copies/misdated.ts'
+import type { ClusterRow } from '../store/clusters.ts'
+import { copyKey } from '../store/copies.ts'
+import type { World } from './world.ts'
+
+type WithCopies = Pick<World, 'copies'>
+
+/** The coordinator's copies of a cluster's snapshots, damaged ones included. */
+export const copiesOf = ({ copies }: WithCopies, cluster: ClusterRow): readonly KnownCopy[] =>
+  [...copies.values()].filter(({ snapshot }) => snapshot.cluster === cluster.name)
+
+/** The present entry of a copy; undefined where it was removed or replaced meanwhile. */
+export const currentCopy = (
+  { copies }: WithCopies,
+  { snapshot, since }: KnownCopy,
+): KnownCopy | undefined => {
+  const copy = copies.get(copyKey(snapshot.cluster, snapshot.name))
+  return copy?.snapshot.sha256 === snapshot.sha256 && copy.since === since ? copy : undefined
+}
+
+/** True where the date of a snapshot can't be right: it is after now, or after the arrival of its copy. */
+export const hasWrongDate = ({ copies }: WithCopies, snapshot: Snapshot, now: Time): boolean => {
+  const copy = copies.get(copyKey(snapshot.cluster, snapshot.name))
+  return isMisdated(snapshot, copy?.snapshot.sha256 === snapshot.sha256 ? Math.min(copy.since, now) : now)
+}
+
+/** When the newest backup of a cluster was taken that is intact and has a credible date; null: it has none. */
+export const newestBackupAt = (world: WithCopies, cluster: ClusterRow, now: Time): Time | null => {
+  const times = copiesOf(world, cluster)
+    .filter(({ snapshot, damage }) => damage === undefined && !hasWrongDate(world, snapshot, now))
+    .map(({ snapshot }) => snapshot.at)
+  return times.length === 0 ? null : Math.max(...times)
+}
