@@ -99,6 +99,9 @@ export const createSite = async (made: Made): Promise<Site> => {
   cpSync(template, `${root}/home`, { recursive: true, preserveTimestamps: true })
   const held: Held = { coordinator: null, trap: 0, isRemoved: false, trace: [] }
   const timeline = createTimeline(BEGIN)
+  // The agent's code dates snapshots by the host's clock.
+  const realNow = Date.now
+  Date.now = () => Math.floor(timeline.now())
   const hosts = namesOf(story).map(([name, place]) => {
     const keys = { ...makeHost({ hostname: name }), node: signingKey(secretOf(made, name)) }
     return { keys, machine: machineFrom(name, place, keys.node.publicKey) }
@@ -158,6 +161,7 @@ export const createSite = async (made: Made): Promise<Site> => {
     },
     remove: async () => {
       held.isRemoved = true
+      Date.now = realNow
       await held.coordinator?.kill()
       rmSync(root, { recursive: true, force: true })
     },

@@ -11,6 +11,7 @@ import type { ClusterRow } from '../store/clusters.ts'
 import { awaitsWindow } from '../world/awaits-window.ts'
 import { readForecast } from '../store/forecasts.ts'
 import type { RunRow } from '../store/runs.ts'
+import { isRunStalled } from '../world/run-stalled.ts'
 import { triedIn } from '../world/tried.ts'
 import { openRequests } from '../world/world.ts'
 import { askWitnesses } from './ask-witnesses.ts'
@@ -36,7 +37,8 @@ export const reconcile = async (context: Context, name: string): Promise<void> =
   const round = decideRound(input, run, forecast)
   context.world.plans.set(name, round.plan)
   await carryOutRound(context, { cluster, run, round })
-  if (run === null || awaitsWindow(context.world, name)) await keepCopies(context, cluster)
+  // An upload occupies its host, so it isn't begun while a run makes progress.
+  if (run === null || isRunStalled(context.world, name, context.now())) await keepCopies(context, cluster)
   if (run !== null) await askWitnesses(context, input)
 }
 
