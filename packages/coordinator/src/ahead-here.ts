@@ -3,6 +3,7 @@ import { type Finding, type Said, say, type Time } from '@drover/protocol'
 import type { Context } from './context.ts'
 import { type ApiTokenRow, readApiTokens } from './store/api-tokens.ts'
 import { findFailingTasks } from './show/tasks.ts'
+import { findRestoreHold } from './world/recovery.ts'
 import { dayOf } from './day-of.ts'
 
 const DAY = 86_400_000
@@ -47,6 +48,7 @@ const findCertificate = ({ keys, wallTime }: Context): Finding[] => {
 
 /** What the coordinator itself, and whoever uses it, will need before long. */
 export const findAheadHere = async (context: Context): Promise<Finding[]> => [
+  ...findRestoreHold(context.world),
   ...findCertificate(context),
   ...(await findTokens(context)),
   ...findFailingTasks(context.world, context.now()),

@@ -9,7 +9,7 @@ import type { World } from './world/world.ts'
 type Committing = Pick<Context, 'db' | 'world' | 'removals' | 'announce'>
 
 /** Remembers whether the disk took the last change. */
-const noting = async <T>({ disk }: Pick<World, 'disk'>, write: () => Promise<T>): Promise<T> => {
+export const noting = async <T>({ disk }: Pick<World, 'disk'>, write: () => Promise<T>): Promise<T> => {
   try {
     const written = await write()
     disk.isFull = false

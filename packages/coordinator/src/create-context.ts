@@ -16,6 +16,7 @@ import type { Log } from './log.ts'
 import { createLoop, type Loop } from './loop/loop.ts'
 import { channelBaseOf, createReleaseChannels } from './loop/release-channels.ts'
 import { createReleaseSums } from './loop/release-sums.ts'
+import { loadRestore } from './loop/restore-hold.ts'
 import { openDatabase } from './open-database.ts'
 import { openRemovals, type Removals } from './removals.ts'
 import { readRemoved, removeAgain } from './store/removed.ts'
@@ -75,6 +76,8 @@ export const createContext = async (options: StartOptions): Promise<OpenedContex
   const removals = await holdRemovals(opened, { home, now: now() })
   const world = await loadWorld(db, now(), copies)
   const epoch = await raiseEpoch(db)
+  const events = announcing()
+  await loadRestore({ db, world, removals, now, log, ...events })
   const held: { hub: Hub | null } = { hub: null }
   // Its clock ticks from here on: what takes long, or fails, comes before it.
   const loop = createLoop(() => context)
@@ -90,7 +93,7 @@ export const createContext = async (options: StartOptions): Promise<OpenedContex
     patienceMs,
     dial,
     place: { addresses, port: settings.listen.port },
-    ...announcing(),
+    ...events,
     tell: (event) => commit(context, { events: [event] }),
     world,
     removals,

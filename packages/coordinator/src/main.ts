@@ -14,7 +14,7 @@ const here = dirname(fileURLToPath(import.meta.url))
 /** The version of this build, put in by the bundler. */
 const version = process.env['DROVER_VERSION'] ?? '0.0.0-dev'
 
-const serve = async ({ home, nativeBinding }: Place): Promise<void> => {
+const serve = async ({ home, nativeBinding }: Place, unlock: () => void): Promise<void> => {
   const log = createLog(process.env['DROVER_LOG'] ?? 'info')
   const begin = () =>
     start({
@@ -35,10 +35,13 @@ const serve = async ({ home, nativeBinding }: Place): Promise<void> => {
   for (const signal of ['SIGTERM', 'SIGINT'] as const) {
     process.once(signal, () => {
       stopFeeding()
-      running.stop().then(
-        () => process.exit(0),
-        () => process.exit(1),
-      )
+      running
+        .stop()
+        .finally(unlock)
+        .then(
+          () => process.exit(0),
+          () => process.exit(1),
+        )
     })
   }
 }

@@ -2,13 +2,15 @@ import { existsSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { DroverError, ERRORS } from '@drover/protocol'
 import { readArguments } from './commands/arguments.ts'
+import { backUp } from './commands/backup.ts'
 import { giveToOwner, init, type Place, recover } from './commands/init.ts'
 import { installService } from './commands/install-service.ts'
+import { lockHome } from './commands/lock-home.ts'
 import { promote } from './commands/promote.ts'
 import { restore, type Terminal } from './commands/restore.ts'
 import { rotate } from './commands/rotate.ts'
-import { homeAt } from './home.ts'
-import { openDatabase } from './open-database.ts'
+import { homeAt, readSettings } from './home.ts'
+import { isDiskFault } from './store/is-disk-fault.ts'
 
 const HELP = `drover-coordinator: plans your clusters, runs the steps on the hosts, and keeps watch over both.
 
@@ -42,21 +44,13 @@ export type Surroundings = Terminal & {
   readonly here: string
   readonly root: string
   readonly version: string
-  readonly serve: (place: Place) => Promise<void>
+  /** The data folder is locked for it until it calls `unlock`, or the process ends. */
+  readonly serve: (place: Place, unlock: () => void) => Promise<void>
   readonly err: (text: string) => void
 }
 
 /** Each gives the exit code, 0 without one, once it has done its work or, for `serve`, begun it. */
 type Commands = Readonly<Record<string, (args: readonly string[]) => Promise<number | void>>>
-
-const backUp = async (file: string | undefined, place: Place): Promise<string> => {
-  if (file === undefined)
-    throw new DroverError('request.invalid', 'which file? drover-coordinator backup FILE')
-  const { backup, close } = await openDatabase(place.home, place)
-  await backup(file)
-  await close()
-  return `wrote ${file}`
-}
 
 const commandsOf = ({ here, root, version, serve, out, err, ask }: Surroundings): Commands => {
   const native = join(here, `sqlite-linux-${process.arch}.node`)
@@ -69,7 +63,8 @@ const commandsOf = ({ here, root, version, serve, out, err, ask }: Surroundings)
   return {
     serve: async (args) => {
       readArguments(args, {})
-      await serve(place)
+      readSettings(place.home)
+      await serve(place, lockHome(place))
     },
     install: async (args) => installService(here, args),
     init: async (args) => {
@@ -100,6 +95,12 @@ const textOf = (error: unknown, root: string): string => {
     return saysAll ? error.message : `${error.message}\n${ERRORS[error.code].remedy}`
   }
   if (!(error instanceof Error)) return String(error)
+  if (isDiskFault(error))
+    return `can't write to ${root}: its disk is full or read-only (${error.message}).\nNo data was lost. Free some space there, then try again: df -h ${root}`
+  return systemErrorText(error, root)
+}
+
+const systemErrorText = (error: Error, root: string): string => {
   const { code = '', path = '' } = error as NodeJS.ErrnoException
   if (code.startsWith('ERR_PARSE_ARGS')) return `${error.message}\nSee drover-coordinator --help`
   if (!['EACCES', 'EPERM', 'EROFS'].includes(code) || !path.startsWith(root)) return String(error.stack)

@@ -28,6 +28,8 @@ export const Capability = {
 
   /** 3 (0.2.0): reports this number. */
   reportsCapability: 3,
+  /** 3: reports the tokens of a running server, and refuses to replace a token that works. */
+  tokenRecovery: 3,
 } as const
 
 /** The capability of the Drover agent of this build. */

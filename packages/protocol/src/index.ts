@@ -399,6 +399,7 @@ export {
   RECEIVER_FORMS,
   type ReceiverForm,
 } from './resources/receiver.ts'
+export type { Recovery } from './resources/recovery.ts'
 export type { Session } from './resources/session.ts'
 export type { RestorePoint } from './resources/snapshot.ts'
 export { AUDIT_DAYS, auditDigest, findBreak } from './audit-chain.ts'

@@ -14,7 +14,7 @@ describe.each(CASES)('%s', (kind) => {
   })
 })
 
-describe.each(CASES.filter((kind) => kind !== 'kubeconfig.read'))('%s', (kind) => {
+describe.each(CASES.filter((kind) => !kind.endsWith('.read')))('%s', (kind) => {
   it('reaches the same end when killed before and after any of its changes', async () => {
     const { places, otherwise } = await lane.killEverywhere(kind, 'change', 1)
     expect(otherwise).toEqual([])

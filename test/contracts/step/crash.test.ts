@@ -19,7 +19,7 @@ describe.each(CASES)('%s', (kind) => {
   )
 })
 
-describe.each(CASES.filter((kind) => kind !== 'kubeconfig.read'))('%s', (kind) => {
+describe.each(CASES.filter((kind) => !kind.endsWith('.read')))('%s', (kind) => {
   it('reaches the same end when killed around every tenth of its changes', { timeout: 120_000 }, async () => {
     const { places, otherwise } = await lane.killEverywhere(kind, 'change', 10)
     expect(otherwise).toEqual([])

@@ -29,6 +29,7 @@ import type { HostWriter } from '@drover/agent'
 import { createFakeHost, fakeBinary, type FakeHostOptions } from '../../kit/fake-host/fake-host.ts'
 import { putUfw } from '../../kit/fake-host/sim-ufw.ts'
 import { putOthersK3s } from '../../kit/fake-host/others-k3s.ts'
+import { putOwnTokens } from '../../kit/fake-host/own-tokens.ts'
 import { joinEtcd } from '../../kit/fake-host/sim-etcd.ts'
 import { changeWorld } from '../../kit/fake-host/world.ts'
 
@@ -119,6 +120,7 @@ export const PARAMS: { readonly [K in StepKind]: StepParams<K> } = {
   'node.delete': { cluster: CLUSTER, incarnation: 1, member: OTHER, node: TWO, role: 'server' },
   'etcd.remove': { cluster: CLUSTER, incarnation: 1, member: OTHER, node: TWO, ip: '10.0.0.12', only: 'any' },
   'kubeconfig.read': { request: REQUEST, server: 'https://10.0.0.11:6443', context: 'home' },
+  'tokens.read': { cluster: CLUSTER, incarnation: 1 },
   'k3s.uninstall': { role: 'server', cluster: CLUSTER, request: REQUEST },
   'k3s.release': { role: 'server', cluster: CLUSTER, request: REQUEST },
   'snapshot.take': { name: 'first', cluster: CLUSTER, incarnation: 1, datastore: 'sqlite' },
@@ -216,6 +218,7 @@ const BEFORE: { readonly [K in StepKind]: readonly StepKind[] } = {
   'node.delete': RUNNING,
   'etcd.remove': RUNNING,
   'kubeconfig.read': RUNNING,
+  'tokens.read': RUNNING,
   'k3s.uninstall': ['binary.install', 'sysctl.set', 'k3s.config', 'route.keep', 'vip.set', 'k3s.start'],
   'k3s.release': [...RUNNING, 'sysctl.set', 'schedule.set', 'vip.set'],
   'snapshot.take': RUNNING,
@@ -349,6 +352,7 @@ const OTHERS: Partial<Record<StepKind, (root: string) => void>> = {
   'etcd.promote': (root) => joinEtcd(root, JOINER),
   'k3s.adopt': putOthersK3s,
   'firewall.replace': putUfw,
+  'tokens.read': putOwnTokens,
 }
 
 /** Steps that are about a Node that is there. */

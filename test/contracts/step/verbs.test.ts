@@ -77,7 +77,7 @@ describe.each(CASES)('%s', (kind) => {
     expect(end).toMatchObject({ type: 'DONE', recovered: false })
     expect(STEPS[kindOf(kind)].result.safeParse('result' in end ? end.result : null).success).toBe(true)
     const check = await moduleOf(kindOf(kind)).check(hostOf(root), contextOf(kind))
-    expect(check.is).toBe(kind === 'kubeconfig.read' || kind === 'node.drain' ? 'needed' : 'satisfied')
+    expect(check.is).toBe(kind.endsWith('.read') || kind === 'node.drain' ? 'needed' : 'satisfied')
   })
 
   it('done twice is done once', async () => {

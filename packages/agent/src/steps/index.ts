@@ -17,6 +17,7 @@ import { k3sRotate } from './k3s-rotate.ts'
 import { k3sStart } from './k3s-start.ts'
 import { k3sToEtcd } from './k3s-to-etcd.ts'
 import { k3sUninstall } from './k3s-uninstall.ts'
+import { tokensRead } from './tokens-read.ts'
 import { kubeconfigRead } from './kubeconfig-read.ts'
 import { manifestsSet } from './manifests-set.ts'
 import { nodeDelete } from './node-delete.ts'
@@ -53,6 +54,7 @@ export const STEP_MODULES = {
   'etcd.remove': etcdRemove,
   'etcd.leave': etcdLeave,
   'kubeconfig.read': kubeconfigRead,
+  'tokens.read': tokensRead,
   'k3s.uninstall': k3sUninstall,
   'k3s.release': k3sRelease,
   'snapshot.take': snapshotTake,

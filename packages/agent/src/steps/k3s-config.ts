@@ -11,6 +11,7 @@ import { earlierTokens } from './pieces/earlier-tokens.ts'
 import { AsideSchema, asideFolder, putBack, setAside } from './pieces/set-aside.ts'
 import { proxyEnv } from './pieces/proxy-env.ts'
 import { blocked, type Check, type StepContext, type StepModule } from './step.ts'
+import { whyKeepTokens } from './pieces/token-guard.ts'
 import { forgetList } from './pieces/token-list.ts'
 import { uncopied } from './pieces/uncopied.ts'
 
@@ -81,6 +82,8 @@ const check = async (host: HostReader, context: Context): Promise<Check> => {
   const other = unitFileOf(otherRole(context.params.role))
   if (await host.files.has(absolutePath(other)))
     return blocked('k3s.foreign', `this host has the other role: ${other} exists`)
+  const kept = await whyKeepTokens(host, context)
+  if (kept !== null) return blocked('k3s.token', kept)
   const harm = await uncopied(host, Object.keys(context.params.config))
   if (harm !== null) return blocked('k3s.uncopied', harm)
   const files = await differing(host, context)

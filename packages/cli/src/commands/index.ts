@@ -17,6 +17,7 @@ import { logs } from './logs.ts'
 import { deleteCluster, remove } from './remove.ts'
 import { notify } from './notify.ts'
 import { open } from './open.ts'
+import { recovery } from './recovery.ts'
 import { release } from './release.ts'
 import { replace } from './replace.ts'
 import { restore } from './restore.ts'
@@ -52,6 +53,7 @@ export const COMMANDS: readonly CliCommand[] = [
   kubeconfig,
   snapshot,
   restore,
+  recovery,
   logs,
   bundle,
   artifacts,

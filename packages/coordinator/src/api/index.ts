@@ -15,6 +15,7 @@ import { installer } from './installer.ts'
 import { live } from './live.ts'
 import { metrics } from './metrics.ts'
 import { receivers } from './receivers.ts'
+import { recovery } from './recovery.ts'
 import { requests } from './requests.ts'
 import { runs } from './runs.ts'
 import { sessions } from './sessions.ts'
@@ -44,6 +45,7 @@ export const HANDLERS: Handlers<string> = {
   ...versions,
   ...findings,
   ...tasks,
+  ...recovery,
   ...events,
   ...succession,
   ...installer,

@@ -1,6 +1,7 @@
 import type { FastifyRequest } from 'fastify'
 import type { RouteName } from '@drover/protocol'
 import { deedOf } from '@drover/protocol/say'
+import { noting } from '../commit.ts'
 import type { Context } from '../context.ts'
 import { textIn } from '../loop/text-in.ts'
 import { appendAudit, type NewAuditEntry } from '../store/audit.ts'
@@ -67,6 +68,7 @@ const readAnswer = (status: number, payload: unknown): Partial<NewAuditEntry> =>
  */
 export const useRecord = (app: Api, context: Context): void => {
   const asked = new WeakMap<FastifyRequest, { readonly deed: Deed; readonly of: number | null }>()
+  const append = (entry: NewAuditEntry) => noting(context.world, () => appendAudit(context.db, entry))
   const unwritten = ({ who, what, on }: Deed, error: unknown): null => {
     context.log.error({ error }, `the audit log can't be written: ${who}, ${what} ${on}`)
     return null
@@ -75,7 +77,7 @@ export const useRecord = (app: Api, context: Context): void => {
     const deed = await deedIn(context, request)
     if (deed === null) return
     const line = { ...deed, at: context.wallTime(), outcome: 'asked', of: null, why: null } as const
-    const of = await appendAudit(context.db, line).catch((error: unknown) => {
+    const of = await append(line).catch((error: unknown) => {
       if (isDiskFault(error) && URGENT.includes(request.routeOptions.config.name))
         return unwritten(deed, error)
       throw error
@@ -88,7 +90,7 @@ export const useRecord = (app: Api, context: Context): void => {
     const { deed = isNews ? await deedIn(context, request) : null, of = null } = asked.get(request) ?? {}
     if (deed === null) return payload
     const line = { ...deed, at: context.wallTime(), outcome: 'done', of, why: null } as const
-    await appendAudit(context.db, { ...line, ...readAnswer(statusCode, payload) }).catch((error: unknown) =>
+    await append({ ...line, ...readAnswer(statusCode, payload) }).catch((error: unknown) =>
       unwritten(deed, error),
     )
     return payload

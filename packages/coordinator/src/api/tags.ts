@@ -42,6 +42,7 @@ export const TAGS: { readonly [N in Noun]: Tag } = {
   event: COORDINATOR,
   task: { name: 'Background tasks', description: 'What the coordinator does periodically, and how it went.' },
   finding: COORDINATOR,
+  recovery: COORDINATOR,
   succession: COORDINATOR,
   live: COORDINATOR,
   audit: COORDINATOR,

@@ -7,6 +7,7 @@ import { type CopyContents, putBack, readCopy } from '../store/sqlite/put-back.t
 import { readArguments } from './arguments.ts'
 import { asOwnerOf } from './as-owner.ts'
 import type { Place } from './init.ts'
+import { lockHome } from './lock-home.ts'
 import { holderOf, serviceState, tellService } from './service.ts'
 
 /** Where it says things, and how it asks: null where nobody is there to answer. */
@@ -101,12 +102,15 @@ const judge = async (fresh: string, file: string, { home, nativeBinding }: Place
 
 const timeText = (at: number): string => new Date(at).toISOString().slice(0, 16).replace('T', ' ')
 
-const summary = (file: string, { hosts, clusters, newest }: CopyContents): string =>
+const summary = (file: string, { hosts, clusters, newest, openRuns }: CopyContents): string =>
   [
     `${file} is a complete copy of this coordinator's database.`,
     `  last event  ${newest === null ? 'none' : `${timeText(newest)} UTC`}`,
     `  hosts       ${String(hosts)}`,
     `  clusters    ${clusters.length === 0 ? 'none' : clusters.join(', ')}`,
+    ...openRuns.map(
+      ({ id, cluster, by }) => `  open run    ${id} on ${cluster}, approved by ${by}: comes back paused`,
+    ),
     '',
   ].join('\n')
 
@@ -118,21 +122,29 @@ const agrees = async ({ ask, out }: Terminal): Promise<boolean> => {
   return isYes
 }
 
+const HELD = `Repair, catch-up, certificate renewal and pruning are off until an admin confirms the restore.
+When the hosts have reconnected, see how they differ from the backup: drover recovery
+`
+
 const swap = (
   fresh: string,
-  { home, now, nativeBinding }: Place,
+  place: Place,
   { terminal, service }: { readonly terminal: Terminal; readonly service: ReturnType<typeof serviceState> },
 ): void => {
+  const { home, now, nativeBinding } = place
   const { root, database } = home
   const kept = `${database}.before-restore-${new Date(now).toISOString().replaceAll(/[:.]/g, '-')}`
   const wasThere = existsSync(database)
   if (service === 'running') tellService('stop')
+  let unlock = (): void => undefined
   try {
     refuseHeld(database)
+    unlock = lockHome(place)
     const hasEpoch = asOwnerOf(root, () => putBack(fresh, { database, kept, nativeBinding }))
     terminal.out(`The database has been restored.\n${wasThere ? `The one from before is now ${kept}\n` : ''}`)
     if (!hasEpoch) terminal.out('If hosts refuse orders (order.epoch), run: drover-coordinator promote\n')
   } finally {
+    unlock()
     if (service === 'running') tellService('start')
   }
   terminal.out(
@@ -140,4 +152,5 @@ const swap = (
       ? 'The coordinator is running again.\n'
       : `Next, start the coordinator: ${service === 'stopped' ? 'systemctl start drover-coordinator' : 'drover-coordinator serve'}\n`,
   )
+  terminal.out(HELD)
 }

@@ -10,6 +10,7 @@ import { type HostRow, readHostByKey } from '../store/hosts.ts'
 import { type JoinTokenRow, readJoinToken } from '../store/join-tokens.ts'
 import { clusterOf, hostByName } from '../world/world.ts'
 import { addressIn } from './address-in.ts'
+import { detectOlderDatabase } from './detect-older-database.ts'
 import { gone, turnAway } from './gone.ts'
 import { freeName, machineFindings } from './same-machine.ts'
 import { serialOf, stateBy } from './standing.ts'
@@ -128,6 +129,7 @@ const identity = (greeting: Greeting, id: HostId): Identity => ({
 const resume = async (context: Context, greeting: ResumeGreeting): Promise<Decision> => {
   const known = await readHostByKey(context.db, greeting.nodePub)
   if (known === null) return greeting.claimed === null ? refused('unknown-node') : takeBack(context, greeting)
+  await detectOlderDatabase(context, known, greeting.body)
   const findings = rolledBack(known, greeting.body)
   const row: HostRow = {
     ...known,

@@ -7,6 +7,7 @@ import { transitionRun } from '../core/run/run.ts'
 import { adoptedTokens } from '../loop/adopted-tokens.ts'
 import { type ClosedRequest, closed } from '../loop/requests.ts'
 import { noteCopyEnd } from '../loop/keep-copies.ts'
+import { takeTokens } from '../loop/take-tokens.ts'
 import { textIn } from '../loop/text-in.ts'
 import { type OrderRow, readOrder } from '../store/orders.ts'
 import { readRun, type RunRow } from '../store/runs.ts'
@@ -51,6 +52,7 @@ const ended = async (context: Context, order: OrderRow): Promise<void> => {
     events: [{ at: context.now(), cluster: order.cluster, host, run: order.run, said }],
   })
   if (order.run !== null) context.world.known.steps.delete(order.run) // the result may be a late one
+  await takeTokens(context, order)
   if (isCopyOrder(order)) noteCopyEnd(context.world, order)
   context.wake(order.cluster)
 }

@@ -17,6 +17,22 @@ export const tokensSealTo = (kek: Uint8Array, order: string): string => toText(p
 const word = z.string().min(1).max(4096)
 const TokensSchema = z.strictObject({ server: word, agent: word })
 
+/** The tokens that a server has sealed into the result of an order; null if there are none that open. */
+export const openTokens = async (
+  { keys, log }: Pick<Context, 'keys' | 'log'>,
+  order: OrderRow,
+): Promise<z.infer<typeof TokensSchema> | null> => {
+  const sealed = order.state.kind === 'done' ? textIn(order.state.result, 'sealed') : null
+  if (sealed === null) return null
+  const about = { id: order.id, cluster: order.cluster, audience: order.host } as Order
+  const { secret } = pairOf(keys.kek, order.id)
+  const opened = await openSealed(fromText(sealed) ?? new Uint8Array(), tokensContextOf(about), secret)
+  const read = opened.ok ? readJsonAs(TokensSchema, opened.secret) : null
+  if (read?.ok === true) return read.value
+  log.error({ order: order.id, host: order.host }, 'the tokens that a host has told are unreadable')
+  return null
+}
+
 /**
  * The tokens of a cluster that was taken over, as its first server told them in the result of an order; none
  * for any other order.
@@ -25,18 +41,9 @@ export const adoptedTokens = async (
   { keys, now, log }: Pick<Context, 'keys' | 'now' | 'log'>,
   order: OrderRow,
 ): Promise<readonly SecretRow[]> => {
-  if (order.kind !== 'k3s.adopt' || order.state.kind !== 'done') return []
-  const sealed = textIn(order.state.result, 'sealed')
-  if (sealed === null) return []
-  const about = { id: order.id, cluster: order.cluster, audience: order.host } as Order
-  const { secret } = pairOf(keys.kek, order.id)
-  const opened = await openSealed(fromText(sealed) ?? new Uint8Array(), tokensContextOf(about), secret)
-  const read = opened.ok ? readJsonAs(TokensSchema, opened.secret) : null
-  if (read?.ok !== true) {
-    log.error({ order: order.id, host: order.host }, 'the tokens that a host has told are unreadable')
-    return []
-  }
+  const tokens = order.kind === 'k3s.adopt' ? await openTokens({ keys, log }, order) : null
+  if (tokens === null) return []
   const box = (name: string, value: string): Promise<SecretRow> =>
     boxSecret({ id: secretId(order.cluster, name), value: utf8(value), kek: keys.kek, now: now() })
-  return [await box('server-token', read.value.server), await box('agent-token', read.value.agent)]
+  return [await box('server-token', tokens.server), await box('agent-token', tokens.agent)]
 }

@@ -15,7 +15,9 @@ const freeHost = (world: World, name: string): HostRow => {
   if (cluster !== undefined)
     throw new DroverError(
       'k3s.adopt',
-      `${name} is in cluster ${cluster} already: if that was only half taken over, apply its spec to go on`,
+      world.clusters.has(cluster)
+        ? `${name} is in cluster ${cluster} already: if that was only half taken over, apply its spec to go on`
+        : `${name} is in cluster ${cluster}, which Drover set up but this coordinator's database doesn't have: apply its spec with drover apply, and it keeps its data and tokens`,
     )
   return host
 }

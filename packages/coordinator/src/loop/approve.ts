@@ -17,7 +17,7 @@ import { secretId } from '../store/secrets.ts'
 import { isOutOfDate } from '../world/plan-base.ts'
 import { forgetTrials } from '../world/trial.ts'
 import { clusterOf, openRequests } from '../world/world.ts'
-import { tokensFor } from './cluster-tokens.ts'
+import { tokensToGenerate } from './check-plan-tokens.ts'
 import { hostsOf, planInput, readContent } from './make-forecast.ts'
 import { queuedOrders } from './queued-orders.ts'
 import { newSecret } from './order-secret.ts'
@@ -108,7 +108,8 @@ const changesOf = async (context: Context, about: Approved): Promise<Approving> 
     open === undefined || open.endedAt !== null
       ? null
       : keptRun({ ...open, state: { kind: 'superseded', by: run.id }, endedAt: now })
-  const secrets = tokensFor(content.settled).map((name) => newSecret(context, secretId(cluster, name)))
+  const tokens = await tokensToGenerate(context, content)
+  const secrets = tokens.map((name) => newSecret(context, secretId(cluster, name)))
   const changes: Changes = {
     approvals: [{ id: row.id, by, at: now }],
     secrets: await Promise.all(secrets),

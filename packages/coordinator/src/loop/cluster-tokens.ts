@@ -19,7 +19,7 @@ export const tokensFor = ({ adopts, rotated = {} }: Settled): readonly string[] 
 }
 
 /** Which tokens of a kind a cluster has had, 0 being the first. All are kept: older snapshots need them. */
-const tokensHad = async (
+export const tokensHad = async (
   { db }: Pick<Context, 'db'>,
   cluster: string,
   name: string,

@@ -27,6 +27,7 @@ import { type ForecastRow, insertForecast } from '../store/forecasts.ts'
 import { openOrders } from '../world/world.ts'
 import { unmapped } from '../unmapped.ts'
 import { viewOf } from '../world/view.ts'
+import { withHostRotations, withTokenFinding } from './check-plan-tokens.ts'
 import { findArtifacts } from './find-artifacts.ts'
 
 /** A stored forecast beside its parsed content. */
@@ -77,7 +78,7 @@ export const settleNow = async (
   })
   return {
     ...result,
-    settled: withWord(result.settled, about.versionWord),
+    settled: withWord(withHostRotations(context, about.spec.cluster, result.settled), about.versionWord),
     input,
     findings: [
       ...result.findings,
@@ -220,9 +221,10 @@ export const planInput = (
 
 const store = async (
   context: Context,
-  content: Forecast,
+  planned: Forecast,
   { by, base }: { readonly by: string; readonly base: ClusterRow | undefined },
 ): Promise<StoredForecast> => {
+  const content = await withTokenFinding(context, planned)
   const bytes = Buffer.from(canonicalJson(content as unknown as Json))
   const row: ForecastRow = {
     id: newId('fc') as ForecastId,

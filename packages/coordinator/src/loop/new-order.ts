@@ -27,6 +27,8 @@ import { textIn } from './text-in.ts'
 /** Agents of 0.1.0 want it in each order, and read it as little as any other. */
 const LIVES_FOR_OLD_AGENTS = 7_200_000
 
+const READS_TOKENS: ReadonlySet<Action['kind']> = new Set(['k3s.adopt', 'tokens.read'])
+
 /** What an order is made from. */
 export type OrderCause = {
   readonly action: Action
@@ -76,7 +78,7 @@ export const newOrder = async (context: Context, cause: OrderCause): Promise<Ord
       cluster,
       order: { id, cluster: cluster as Order['cluster'], audience: action.host, notAfter },
     }),
-    answerTo: action.kind === 'k3s.adopt' ? tokensSealTo(context.keys.kek, id) : answerTo(context, request),
+    answerTo: READS_TOKENS.has(action.kind) ? tokensSealTo(context.keys.kek, id) : answerTo(context, request),
   }
   const signed = signOrder(utf8(canonicalJson(order as unknown as Json)), context.keys.signing)
   return {

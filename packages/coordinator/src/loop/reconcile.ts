@@ -21,6 +21,7 @@ import { planInput, readContent } from './make-forecast.ts'
 import { changesMembers, paceMembers } from './pace-members.ts'
 import { withdrawUnanswered } from './requests.ts'
 import { withStaleNodes } from './stale-nodes.ts'
+import { restrainRound } from './restrain-round.ts'
 
 /** One round for a cluster: reads the world, decides, commits, sends. */
 export const reconcile = async (context: Context, name: string): Promise<void> => {
@@ -34,7 +35,7 @@ export const reconcile = async (context: Context, name: string): Promise<void> =
   // The next round follows on what they tell.
   if (isPaced && awaitsServers(context, cluster, forecast)) return
   const input = await withStaleNodes(context, inputOf(context, cluster, { forecast, isPaced }))
-  const round = decideRound(input, run, forecast)
+  const round = await restrainRound(context, cluster, decideRound(input, run, forecast))
   context.world.plans.set(name, round.plan)
   await carryOutRound(context, { cluster, run, round })
   // An upload occupies its host, so it isn't begun while a run makes progress.

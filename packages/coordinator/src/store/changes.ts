@@ -13,7 +13,7 @@ import { type JoinTokenUse, spendJoinToken } from './join-tokens.ts'
 import { type OrderRow, writeOrder } from './orders.ts'
 import { type RequestRow, writeRequest } from './requests.ts'
 import { type RunRow, writeRun } from './runs.ts'
-import { type SecretRow, writeSecret } from './secrets.ts'
+import { replaceSecret, type SecretRow, writeSecret } from './secrets.ts'
 import { type Fence, type Setting, writeFence, writeSetting } from './settings.ts'
 import { type ClusterWaits, writeWaits } from './waits.ts'
 
@@ -27,6 +27,7 @@ export type Rows = {
   readonly settings: Setting
   /** A secret that is there already stays. */
   readonly secrets: SecretRow
+  readonly replacedSecrets: SecretRow
   /** A host that is revoked leaves the world. */
   readonly hosts: HostRow
   readonly clusters: ClusterRow
@@ -57,6 +58,7 @@ const WRITERS: { readonly [N in keyof Rows]: (trx: Db, row: Rows[N]) => Promise<
   discards: discardForecast,
   settings: writeSetting,
   secrets: writeSecret,
+  replacedSecrets: replaceSecret,
   hosts: writeHost,
   clusters: writeCluster,
   runs: writeRun,

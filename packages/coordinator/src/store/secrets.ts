@@ -26,6 +26,12 @@ export const writeSecret = async (db: Db, row: SecretRow): Promise<void> => {
     .execute()
 }
 
+/** Stores a secret, also in place of one with its id. */
+export const replaceSecret = async (db: Db, row: SecretRow): Promise<void> => {
+  await db.deleteFrom('secret').where('id', '=', row.id).execute()
+  await writeSecret(db, row)
+}
+
 /** Whether there is a secret of this id. */
 export const hasSecret = async (db: Db, id: string): Promise<boolean> =>
   (await db.selectFrom('secret').select('id').where('id', '=', id).executeTakeFirst()) !== undefined

@@ -1,5 +1,6 @@
 import { setImmediate } from 'node:timers/promises'
 import type { Context } from '../context.ts'
+import { isHeldAfterRestore } from '../world/recovery.ts'
 import type { TaskFailure, TaskStatus } from '../world/tasks.ts'
 import type { Task } from './task.ts'
 
@@ -83,6 +84,10 @@ export const runTask = async (
   { signal = new AbortController().signal, retriesOnly = false }: RunOptions = {},
 ): Promise<void> => {
   const status = statusOf(context, task)
+  if (task.heldAfterRestore === true && isHeldAfterRestore(context.world)) {
+    status.state = 'held'
+    return
+  }
   const at = context.now()
   if (!retriesOnly) status.nextRunAt = at + task.everyMs
   for (const name of status.failures.keys())

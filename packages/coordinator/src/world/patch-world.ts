@@ -15,6 +15,7 @@ const PATCHES: { readonly [N in keyof Rows]: (world: OpenWorld, row: Rows[N]) =>
   discards: stored,
   settings: stored,
   secrets: stored,
+  replacedSecrets: stored,
   fences: stored,
   apiTokens: stored,
   hosts: ({ hosts, live, firings, unstored, goneAt, freeSpace, known }, host) => {

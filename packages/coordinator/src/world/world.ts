@@ -25,6 +25,7 @@ import type { RequestRow } from '../store/requests.ts'
 import type { RunRow } from '../store/runs.ts'
 import type { FreeSpace } from './free-space.ts'
 import type { Kept } from './kept.ts'
+import type { RecoveryState } from './recovery.ts'
 import type { TaskStatus } from './tasks.ts'
 import type { Trials } from './trial.ts'
 
@@ -92,6 +93,7 @@ export type World = {
   readonly tasks: Map<string, TaskStatus>
   /** Hosts whose newest word is only here yet; see `store-told.ts`. */
   readonly unstored: Set<HostId>
+  readonly recovery: RecoveryState
   /** Whether the disk refused the last change. */
   readonly disk: { isFull: boolean }
   /** The last plan of each cluster, for status. */
@@ -154,6 +156,7 @@ export const emptyWorld = (): OpenWorld => ({
   freeSpace: new Map(),
   tasks: new Map(),
   unstored: new Set(),
+  recovery: { restore: null, tokenReads: new Map() },
   disk: { isFull: false },
   plans: new Map(),
   hostWatchers: new Set(),

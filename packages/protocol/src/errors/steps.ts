@@ -125,8 +125,10 @@ export const STEP_ERRORS = {
   'k3s.token': {
     status: 500,
     retryable: false,
-    cause: "k3s rejects the token, or the cluster CA doesn't match it.",
-    remedy: 'The host is pointing at another cluster: check apiEndpoint.',
+    cause:
+      "k3s rejects the token or the cluster CA, or the coordinator's token isn't the one that the host uses.",
+    remedy:
+      'If the host is pointing at another cluster, check apiEndpoint. If the coordinator was restored from a backup, it reads the tokens from a running server: apply the spec again.',
   },
   'k3s.ca': {
     status: 409,

@@ -110,6 +110,8 @@ export const ANSWERS: { readonly [K in RouteName]: Answers } = {
   'certificate.list': { good: 'The certificates, by what uses them' },
   'version.list': { good: 'The versions, by cluster' },
   'task.list': { good: 'The background tasks' },
+  'recovery.read': { good: 'The report' },
+  'recovery.confirm': { good: 'The report, confirmed', errors: ['resource.conflict'] },
   'finding.list': { good: 'What ends, when, and what to do' },
   'event.follow': {
     good: 'The events, each as `id: SEQ` and `data: EVENT` with the event in JSON, until you close the connection. Lines that begin with a colon only keep it open',

@@ -40,6 +40,20 @@ export const COORDINATOR_ROUTES = {
     about: 'site',
     summary: "List the coordinator's background tasks, with their last run and last error",
   },
+  'recovery.read': {
+    method: 'GET',
+    path: '/api/v1/recovery',
+    right: 'read',
+    about: 'site',
+    summary: "After a restore of the coordinator's database: get how the hosts differ from the backup",
+  },
+  'recovery.confirm': {
+    method: 'POST',
+    path: '/api/v1/recovery/confirmation',
+    right: 'admin',
+    about: 'site',
+    summary: 'Confirm the restore, which turns repair, catch-up, certificate renewal and pruning back on',
+  },
   'succession.read': {
     method: 'GET',
     path: '/succession',

@@ -37,6 +37,7 @@ import {
 } from '../resources/component-logs.ts'
 import { EtcdShownSchema } from '../resources/etcd-shown.ts'
 import { EventQuerySchema, HealthSchema } from '../resources/event.ts'
+import { RecoveryConfirmationSchema, RecoverySchema } from '../resources/recovery.ts'
 import { TaskShownSchema } from '../resources/task.ts'
 import { FiringShownSchema } from '../resources/firing.ts'
 import { FindingSchema, ForecastSchema, RemediesQuerySchema } from '../resources/forecast.ts'
@@ -191,6 +192,8 @@ export const SHAPES = {
   'certificate.list': { query: ListQuerySchema, answer: z.array(CertificatesShownSchema) },
   'version.list': { query: ListQuerySchema, answer: z.array(VersionShownSchema) },
   'task.list': { query: ListQuerySchema, answer: z.array(TaskShownSchema) },
+  'recovery.read': { answer: RecoverySchema },
+  'recovery.confirm': { body: RecoveryConfirmationSchema, answer: RecoverySchema },
   'finding.list': { query: ListQuerySchema, answer: z.array(FindingSchema) },
   'event.follow': { query: EventQuerySchema },
   'succession.read': { answer: SuccessionSchema },

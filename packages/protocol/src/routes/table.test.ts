@@ -71,6 +71,8 @@ it('has these routes, with their right, their status and their budget: old clien
       "DELETE /api/v1/access/own read 200 general",
       "GET /api/v1/findings read 200 general",
       "GET /api/v1/tasks read 200 general",
+      "GET /api/v1/recovery read 200 general",
+      "POST /api/v1/recovery/confirmation admin 200 general",
       "GET /succession public 200 general",
       "GET /api/v1/live read 200 general",
       "GET /api/v1/live/changes read 200 general",

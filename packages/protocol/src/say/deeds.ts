@@ -40,6 +40,7 @@ export const DEEDS: Readonly<Record<Recorded, string | null>> = {
   'snapshot.restore': 'plan to restore #',
   'copy.download': 'download the snapshot #',
   'copy.delete': 'delete the copy of #',
+  'recovery.confirm': 'confirm the restore of the coordinator',
   'receiver.add': 'add the receiver #',
   'receiver.test': 'test the receiver #',
   'receiver.remove': 'remove the receiver #',

@@ -5,6 +5,7 @@ import { BACKUP_FIXES } from './backup-sentences.ts'
 import { CHECK_FIXES } from './check-sentences.ts'
 import { COMPATIBILITY_FIXES } from './compatibility-sentences.ts'
 import { NETWORK_FIXES } from './network-sentences.ts'
+import { RECOVERY_FIXES } from './recovery-sentences.ts'
 
 type FindingCode = Extract<SaidCode, `finding.${string}`>
 
@@ -16,6 +17,7 @@ export const NEXT_STEPS: Readonly<Record<FindingCode, string>> = {
   ...CHECK_FIXES,
   ...COMPATIBILITY_FIXES,
   ...NETWORK_FIXES,
+  ...RECOVERY_FIXES,
   'finding.unknown-host': 'check the name with drover get hosts, or add the host with drover install-line',
   'finding.no-server': 'add a host with drover install-line, or change servers in the spec',
   'finding.no-address': 'set network.node to the right network or interface, or give {host} an address there',

@@ -10,6 +10,7 @@ import { NODE_SENTENCES } from './node-sentences.ts'
 import { OUTLINE_SENTENCES } from './outline-sentences.ts'
 import { PLAN_SENTENCES } from './plan-sentences.ts'
 import { PORT_SENTENCES } from './port-sentences.ts'
+import { RECOVERY_SENTENCES } from './recovery-sentences.ts'
 import { RUN_SENTENCES } from './run-sentences.ts'
 import { SPEC_SENTENCES } from './spec-sentences.ts'
 import { STEP_SENTENCES } from './step-sentences.ts'
@@ -28,6 +29,7 @@ export const SENTENCES = {
   ...NODE_SENTENCES,
   ...PORT_SENTENCES,
   ...CHECK_SENTENCES,
+  ...RECOVERY_SENTENCES,
   ...RUN_SENTENCES,
   ...EVENT_SENTENCES,
   ...CHOICE_SENTENCES,

@@ -25,6 +25,7 @@ import { nodeLabel } from './node-label.ts'
 import { nodeUncordon } from './node-uncordon.ts'
 import { sysctlSet } from './sysctl-set.ts'
 import { packagesInstall } from './packages-install.ts'
+import { tokensRead } from './tokens-read.ts'
 import { vipSet } from './vip-set.ts'
 import { routeKeep } from './route-keep.ts'
 import { snapshotCopy } from './snapshot-copy.ts'
@@ -70,6 +71,7 @@ export const STEPS = {
   'firewall.members': firewallMembers,
   'firewall.remove': firewallRemove,
   'firewall.replace': firewallReplace,
+  'tokens.read': tokensRead,
 } as const
 
 /** The kind of a step, such as `k3s.start`. */

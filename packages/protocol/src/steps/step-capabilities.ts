@@ -38,6 +38,7 @@ export const STEP_CAPABILITIES: Readonly<Record<StepKind, StepCapability>> = {
   'etcd.remove': BASE,
   'etcd.leave': { min: Capability.addressChange },
   'kubeconfig.read': BASE,
+  'tokens.read': { min: Capability.tokenRecovery },
   'k3s.uninstall': BASE,
   'k3s.release': { min: Capability.adoption },
   'snapshot.take': BASE,

@@ -1,6 +1,9 @@
-import { chmodSync, rmSync } from 'node:fs'
+import { randomUUID } from 'node:crypto'
+import { closeSync, fsyncSync, openSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import Database from 'better-sqlite3'
 import { DroverError } from '@drover/protocol'
+import { backupTarget } from './backup-target.ts'
 
 /** A database and the native binding it was opened by (in a bundle there is no package to find it in). */
 export type Source = { readonly raw: Database.Database; readonly nativeBinding?: string | undefined }
@@ -9,13 +12,53 @@ export type Source = { readonly raw: Database.Database; readonly nativeBinding?:
 export const bindingOption = (nativeBinding: string | undefined): { nativeBinding?: string } =>
   nativeBinding === undefined ? {} : { nativeBinding }
 
-/** Writes a consistent copy by SQLite's own backup and opens it again to check it. */
-export const backupTo = async ({ raw, nativeBinding }: Source, to: string): Promise<void> => {
-  await raw.backup(to)
-  chmodSync(to, 0o600)
-  const copy = new Database(to, { readonly: true, ...bindingOption(nativeBinding) })
-  const answer = copy.pragma('integrity_check(1)', { simple: true })
-  copy.close()
-  for (const beside of [`${to}-wal`, `${to}-shm`]) rmSync(beside, { force: true })
-  if (answer !== 'ok') throw new DroverError('internal', `the backup ${to} is damaged: ${String(answer)}`)
+/** The setting that marks a database file as a backup. A coordinator that starts on one holds back. */
+export const IS_BACKUP = 'is-backup'
+
+/** Sets {@link IS_BACKUP}, in any schema version. */
+export const markAsBackup = (raw: Database.Database): void =>
+  void raw.prepare("insert or replace into setting (key, value) values (?, 'true')").run(IS_BACKUP)
+
+const PARTIAL = '.drover-backup-'
+const STALE_MS = 3_600_000
+
+/** A backup that was killed leaves its temporary file behind. */
+const removeStalePartials = (folder: string): void => {
+  for (const name of readdirSync(folder).filter((one) => one.startsWith(PARTIAL))) {
+    const modifiedAt = statSync(join(folder, name), { throwIfNoEntry: false })?.mtimeMs ?? Infinity
+    if (modifiedAt < Date.now() - STALE_MS) rmSync(join(folder, name), { force: true })
+  }
+}
+
+/**
+ * Writes a consistent copy with SQLite's online backup, and checks it. The copy gets its name only when it is
+ * complete, so a failure leaves an earlier file of that name as it was. `prepare` may change the copy.
+ */
+export const backupTo = async (
+  { raw, nativeBinding }: Source,
+  to: string,
+  prepare: (copy: Database.Database) => void = () => undefined,
+): Promise<void> => {
+  const target = backupTarget(to, raw.name)
+  removeStalePartials(dirname(target))
+  const partial = join(dirname(target), `${PARTIAL}${randomUUID()}`)
+  const file = openSync(partial, 'wx', 0o600)
+  try {
+    await raw.backup(partial)
+    const copy = new Database(partial, bindingOption(nativeBinding))
+    try {
+      const answer = copy.pragma('integrity_check(1)', { simple: true })
+      if (answer !== 'ok') throw new DroverError('internal', `the backup ${to} is damaged: ${String(answer)}`)
+      // Without a write-ahead log, closing can't leave a part of the copy in a second file.
+      copy.pragma('journal_mode = DELETE')
+      prepare(copy)
+    } finally {
+      copy.close()
+    }
+    fsyncSync(file)
+    renameSync(partial, target)
+  } finally {
+    closeSync(file)
+    for (const end of ['', '-wal', '-shm', '-journal']) rmSync(partial + end, { force: true })
+  }
 }

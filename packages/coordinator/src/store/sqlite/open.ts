@@ -4,7 +4,7 @@ import Database from 'better-sqlite3'
 import { Kysely } from 'kysely'
 import { DroverError } from '@drover/protocol'
 import type { Schema } from '../schema.ts'
-import { backupTo, bindingOption } from './backup.ts'
+import { backupTo, bindingOption, markAsBackup } from './backup.ts'
 import { GuardedDialect, type OnCommit } from './guarded-dialect.ts'
 import { migrate } from './migrate.ts'
 
@@ -43,7 +43,7 @@ export const openSqlite = async (file: string, options: OpenOptions): Promise<Op
   if (!fresh) assertSound(raw, file)
   await migrate(source, { file, fresh, now: options.now })
   const db = new Kysely<Schema>({ dialect: new GuardedDialect(raw, options.onCommit) })
-  return { db, backup: async (to) => backupTo(source, to), close: () => db.destroy() }
+  return { db, backup: async (to) => backupTo(source, to, markAsBackup), close: () => db.destroy() }
 }
 
 const assertDurable = (raw: Database.Database, file: string): void => {

@@ -2,13 +2,14 @@ import { existsSync, linkSync, renameSync, rmSync } from 'node:fs'
 import Database from 'better-sqlite3'
 import { DroverError, type Time } from '@drover/protocol'
 import type { SecretRow } from '../secrets.ts'
-import { bindingOption } from './backup.ts'
+import { bindingOption, markAsBackup } from './backup.ts'
 import { MIGRATIONS } from './migrations/index.ts'
 
 /** What a copy of a database has, as a person knows it again; `secret`: one of its secrets, to try the KEK on. */
 export type CopyContents = {
   readonly hosts: number
   readonly clusters: readonly string[]
+  readonly openRuns: readonly { readonly id: string; readonly cluster: string; readonly by: string }[]
   /** When its last event happened; null where there is none. */
   readonly newest: Time | null
   readonly secret: SecretRow | null
@@ -39,6 +40,8 @@ const faultOf = (raw: Database.Database): string | null => {
     : null
 }
 
+const OPEN_RUNS = 'select id, cluster, approved_by as "by" from run where ended_at is null order by cluster'
+
 /**
  * Judges a copy that is nobody's but ours, makes one file of it and its -wal, and says what is in it. Throws
  * where it can't take the place of the database; `name` is what the person calls it.
@@ -54,6 +57,7 @@ export const readCopy = (
     return {
       hosts: Number(first("select count(*) from host where state <> 'revoked'")),
       clusters: raw.prepare('select name from cluster order by name').pluck().all() as string[],
+      openRuns: raw.prepare(OPEN_RUNS).all() as CopyContents['openRuns'],
       newest: first('select max(at) from event') as Time | null,
       secret: (raw.prepare('select * from secret limit 1').get() as SecretRow | undefined) ?? null,
     }
@@ -105,6 +109,7 @@ export const putBack = (
 ): boolean => {
   const { database, kept, nativeBinding } = place
   const epoch = existsSync(database) ? settle(database, nativeBinding) : null
+  withDatabase(fresh, nativeBinding, markAsBackup)
   if (epoch !== null) raiseTo(fresh, epoch, nativeBinding)
   for (const end of ['', '-wal']) if (existsSync(database + end)) linkSync(database + end, kept + end)
   // A -wal of another database would be read into the new one.

@@ -1,0 +1,130 @@
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { linkSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { startTestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
+import { call } from '@drover/test/kit/coordinator/call.ts'
+import { sql } from 'kysely'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { runProgram, type Surroundings } from '../program.ts'
+import { openSqlite } from '../store/sqlite/open.ts'
+
+const root = mkdtempSync(join(tmpdir(), 'drover-backup-'))
+const at = (name: string): string => join(root, name)
+const run = async (args: readonly string[], serve: Surroundings['serve'] = async (_, unlock) => unlock()) => {
+  const printed: string[] = []
+  const print = (text: string): void => void printed.push(text)
+  const code = await runProgram(args, {
+    here: root,
+    root,
+    version: '0',
+    serve,
+    out: print,
+    err: print,
+    ask: async () => null,
+  })
+  return { code, text: printed.join('') }
+}
+beforeAll(async () => void (await run(['init', '--advertise', 'https://127.0.0.1:8443'])))
+afterAll(() => rmSync(root, { recursive: true }))
+
+describe('backup FILE', () => {
+  it('refuses the live database and the files beside it, under any name, and leaves the -wal', async () => {
+    const live = await openSqlite(at('drover.db'), { now: 0 })
+    await sql`insert into setting (key, value) values ('only-in-the-wal', '1')`.execute(live.db)
+    const wal = readFileSync(at('drover.db-wal'))
+    symlinkSync('drover.db', at('symbolic'))
+    symlinkSync('drover.db-journal', at('dangling'))
+    symlinkSync('.', at('folder'))
+    linkSync(at('drover.db'), at('hard'))
+    const beside = ['', '-wal', '-shm', '-journal', '.lock'].map((end) => `drover.db${end}`)
+    for (const name of [
+      ...beside,
+      'symbolic',
+      'dangling',
+      'hard',
+      'folder/drover.db-wal',
+      'keys/../drover.db',
+    ])
+      expect([name, await run(['backup', `${root}/${name}`])]).toMatchObject([
+        name,
+        { code: 1, text: expect.stringContaining('live database') as string },
+      ])
+    expect(readFileSync(at('drover.db-wal')).equals(wal)).toBe(true)
+    await live.close()
+  })
+
+  it.each([
+    ['keys/kek', "isn't a database backup"],
+    ['keys', "isn't a database backup"],
+    ['missing/b.db', "a folder that doesn't exist"],
+  ])('refuses %s', async (name, text) => {
+    expect(await run(['backup', at(name)])).toMatchObject({
+      code: 1,
+      text: expect.stringContaining(text) as string,
+    })
+  })
+
+  it('replaces an earlier backup, and leaves one file', async () => {
+    const codes = [await run(['backup', at('backups/b.db')]), await run(['backup', at('backups/b.db')])]
+    expect([codes.map(({ code }) => code), readdirSync(at('backups'))]).toEqual([[0, 0], ['b.db']])
+  })
+})
+
+it('a second coordinator on the folder is refused, as is a restore, until the first is killed', async () => {
+  await run(['backup', at('copy.db')])
+  const script = `import { tryLock } from '../store/sqlite/open-lock.ts'
+    const unlock = tryLock(${JSON.stringify(at('drover.db'))}, {}); console.log('locked'); setInterval(() => unlock, 1000)`
+  const first = spawn(process.execPath, ['--input-type=module', '-e', script], {
+    cwd: import.meta.dirname,
+    stdio: ['ignore', 'pipe', 'inherit'],
+  })
+  await once(first.stdout, 'data')
+  const refused = [await run(['serve']), await run(['restore', at('copy.db'), '--yes'])]
+  first.kill('SIGKILL')
+  await once(first, 'exit')
+  const expected = {
+    code: 1,
+    text: expect.stringContaining(`another coordinator (process ${String(first.pid)})`) as string,
+  }
+  expect(refused).toEqual([expected, expected])
+  expect(await run(['serve'])).toEqual({ code: 0, text: '' })
+})
+
+describe('on a full disk', () => {
+  it('a start fails with a message and a next step, not a stack trace', async () => {
+    const { code, text } = await run(['serve'], async (_, unlock) => {
+      const { db, close } = await openSqlite(at('drover.db'), { now: 0 })
+      await sql`pragma max_page_count = 1`.execute(db)
+      await sql`insert into setting (key, value) values ('big', json_quote(hex(zeroblob(1000000))))`
+        .execute(db)
+        .finally(close)
+        .finally(unlock)
+    })
+    expect([code, text]).toEqual([
+      1,
+      expect.stringMatching(/^drover-coordinator: can't write to .* is full.*\n.*df -h .*\n$/),
+    ])
+  })
+
+  it("health is degraded as soon as the audit log can't be written, and ok again once it can", async () => {
+    const coordinator = await startTestCoordinator()
+    const [{ db }, token] = [coordinator.context, await coordinator.token('admin')]
+    const state = async () => [
+      (await call(coordinator, 'POST /api/v1/access', { token, body: { role: 'viewer' } })).status,
+      (await call(coordinator, 'GET /api/v1/health')).json['status'],
+    ]
+    await sql`create trigger grow before insert on audit begin replace into setting (key, value) values ('big', json_quote(hex(zeroblob(1000000)))); end`.execute(
+      db,
+    )
+    await sql`pragma max_page_count = 1`.execute(db)
+    const full = await state()
+    await sql`pragma max_page_count = 1000000`.execute(db)
+    expect([full, await state()]).toEqual([
+      [503, 'degraded'],
+      [201, 'ok'],
+    ])
+    await coordinator.remove()
+  })
+})

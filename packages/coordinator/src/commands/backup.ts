@@ -1,0 +1,28 @@
+import { dirname, resolve } from 'node:path'
+import { DroverError } from '@drover/protocol'
+import { openDatabase } from '../open-database.ts'
+import { isDiskFault } from '../store/is-disk-fault.ts'
+import type { Place } from './init.ts'
+
+/** `backup FILE`: writes a verified copy of the database, and returns what to print. */
+export const backUp = async (file: string | undefined, place: Place): Promise<string> => {
+  if (file === undefined || file === '')
+    throw new DroverError('request.invalid', 'which file? drover-coordinator backup FILE')
+  const { backup, close } = await openDatabase(place.home, place)
+  try {
+    await backup(file)
+  } catch (error) {
+    const isDenied = (error as NodeJS.ErrnoException).code === 'EACCES'
+    if (!isDenied && !isDiskFault(error)) throw error
+    const folder = dirname(resolve(file))
+    throw new DroverError(
+      'request.invalid',
+      isDenied
+        ? `this user can't write ${file}. Run it as root, or choose another folder.`
+        : `can't write ${file}: its disk is full or read-only.\nChoose a file on another disk, or free some space: df -h ${folder}`,
+    )
+  } finally {
+    await close()
+  }
+  return `wrote ${file}`
+}

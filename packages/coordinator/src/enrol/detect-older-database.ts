@@ -1,0 +1,38 @@
+import type { HelloBody } from '@drover/protocol/wire'
+import type { Context } from '../context.ts'
+import { beginHold, saveRestore } from '../loop/restore-hold.ts'
+import type { HostRow } from '../store/hosts.ts'
+import { readFence } from '../store/settings.ts'
+
+/** A counter that is further ahead than this was reset or forged, and proves nothing. */
+const MAX_LEAD = 1_000_000
+
+const isAhead = (value: number, ours: number): boolean => value > ours && value - ours <= MAX_LEAD
+
+/** A host's fence counts the orders signed for it, and its journal those that it accepted. */
+const hasUnknownOrders = async ({ db }: Context, host: HostRow, hello: HelloBody): Promise<boolean> => {
+  const signed = await readFence(db, `host/${host.id}`)
+  return host.journalCount <= signed && isAhead(hello.journalHead.count, signed)
+}
+
+/**
+ * Begins the hold if a host's greeting shows that the data folder was put back from an older copy: the host
+ * has seen this start's epoch already, or has accepted more orders than the database has signed. `host` is
+ * the stored row from before the greeting. Call it in a turn, before the host gets any order.
+ */
+export const detectOlderDatabase = async (
+  context: Context,
+  host: HostRow,
+  hello: HelloBody,
+): Promise<void> => {
+  const lastSeen = host.lastSeen ?? 0
+  // From its second greeting on, a host has this start's epoch from us.
+  if (host.state !== 'active' || lastSeen >= context.startedAt) return
+  const epochSeen = isAhead(hello.maxEpochSeen, context.epoch - 1) ? hello.maxEpochSeen : 0
+  if (epochSeen === 0 && !(await hasUnknownOrders(context, host, hello))) return
+  const { restore } = context.world.recovery
+  // The last restore explains a host that has been away since before it.
+  if (restore === null || lastSeen >= restore.since)
+    await beginHold(context, { detectedBy: host.name, epochSeen })
+  else if (epochSeen > restore.epochSeen) await saveRestore(context, { ...restore, epochSeen })
+}

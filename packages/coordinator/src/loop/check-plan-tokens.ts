@@ -1,0 +1,83 @@
+import {
+  DroverError,
+  type Finding,
+  type Forecast,
+  render,
+  type Rotation,
+  say,
+  type Settled,
+} from '@drover/protocol'
+import type { Context } from '../context.ts'
+import {
+  type Named,
+  serverToUpdate,
+  type TokenHolder,
+  tokenHolders,
+  withRotations,
+} from '../world/token-holders.ts'
+import { tokensFor } from './cluster-tokens.ts'
+import { explainTokenGap, findTokenGap } from './token-gap.ts'
+
+/** Hosts that already run a cluster that the database doesn't have: it was created after the backup. */
+const forgottenMembers = ({ world }: Context, plan: Named): readonly TokenHolder[] =>
+  world.clusters.has(plan.name) ? [] : tokenHolders(world, plan)
+
+/** The choices for a cluster, with the rotations that its hosts have had if the database doesn't know it. */
+export const withHostRotations = (context: Context, name: string, settled: Settled): Settled =>
+  withRotations(
+    settled,
+    forgottenMembers(context, { name, settled }).map(({ held }) => held),
+  )
+
+const tokenFinding = async (
+  context: Context,
+  { cluster: name, settled, requests }: Forecast,
+): Promise<Finding | null> => {
+  const { world } = context
+  const error = (named: Named, host: string): Finding => ({
+    level: 'fatal',
+    said: explainTokenGap(context, named, host),
+    on: [],
+  })
+  const members = forgottenMembers(context, { name, settled })
+  const member = members[0]?.host.name
+  if (member !== undefined)
+    return serverToUpdate(members) === undefined
+      ? { level: 'note', said: say('finding.tokens-kept', { cluster: name, host: member }), on: [] }
+      : error({ name, settled }, member)
+  const cluster = world.clusters.get(name)
+  if (cluster === undefined || requests.some((id) => world.requests.get(id)?.kind === 'delete-cluster'))
+    return null
+  const host = await findTokenGap(context, cluster)
+  return host === null ? null : error(cluster, host)
+}
+
+/** A plan with an error added if the hosts use tokens that the coordinator lacks. A deletion needs none. */
+export const withTokenFinding = async (context: Context, plan: Forecast): Promise<Forecast> => {
+  const found = await tokenFinding(context, plan)
+  return found === null ? plan : { ...plan, findings: [...plan.findings, found] }
+}
+
+/** Whether a plan would undo a rotation. Only a snapshot restore may do so, and that raises the incarnation. */
+const undoesRotation = ({ world }: Context, { cluster, settled }: Forecast): boolean => {
+  const stored = world.clusters.get(cluster)?.settled
+  if (stored?.incarnation !== settled.incarnation) return false
+  return Object.entries(stored.rotated ?? {}).some(
+    ([kind, count]) => count > (settled.rotated?.[kind as Rotation] ?? 0),
+  )
+}
+
+/**
+ * The tokens to generate when a plan is approved: none for a cluster that already runs with its own. Throws
+ * forecast.stale if the plan would give a host an older or invented token.
+ */
+export const tokensToGenerate = async (context: Context, plan: Forecast): Promise<readonly string[]> => {
+  const found = await tokenFinding(context, plan)
+  if (found?.level === 'fatal') throw new DroverError('forecast.stale', render(found.said))
+  if (undoesRotation(context, plan))
+    throw new DroverError(
+      'forecast.stale',
+      `tokens or keys of ${plan.cluster} were rotated after this plan was made`,
+    )
+  return found === null ? tokensFor(plan.settled) : []
+}

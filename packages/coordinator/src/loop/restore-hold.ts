@@ -1,0 +1,75 @@
+import { say } from '@drover/protocol'
+import { commit } from '../commit.ts'
+import type { Context } from '../context.ts'
+import type { Changes } from '../store/changes.ts'
+import { readSetting } from '../store/settings.ts'
+import { IS_BACKUP } from '../store/sqlite/backup.ts'
+import { summarizeHost } from '../world/host-summary.ts'
+import { RESTORE_SETTING, type RestoreRecord } from '../world/recovery.ts'
+
+type Holding = Pick<Context, 'db' | 'world' | 'removals' | 'announce' | 'now' | 'log'>
+
+/** Commits the record together with other changes. Call it in a turn. */
+export const saveRestore = async (
+  context: Holding,
+  record: RestoreRecord,
+  along: Changes = {},
+): Promise<void> => {
+  const settings = [{ key: RESTORE_SETTING, value: record }, ...(along.settings ?? [])]
+  await commit(context, { ...along, settings })
+  context.world.recovery.restore = record
+}
+
+/**
+ * Pauses every open run, and ends the orders that would be sent when their host connects. What the backup
+ * calls open may have been cancelled or finished long ago.
+ */
+const stopOpenWork = ({ world, now }: Holding): Required<Pick<Changes, 'runs' | 'orders' | 'events'>> => {
+  const [at, said] = [now(), say('run.paused.restore')]
+  const runs = [...world.runs.values()].filter(({ endedAt }) => endedAt === null)
+  const orders = [...world.orders.values()].filter(
+    ({ endedAt, host }) => endedAt === null && world.live.get(host)?.online !== true,
+  )
+  return {
+    runs: runs.map((run) => ({ ...run, state: { kind: 'paused', said } })),
+    orders: orders.map((order) => ({
+      ...order,
+      state: { kind: 'superseded', at, by: order.run ?? 'restore' },
+      endedAt: at,
+    })),
+    events: runs.map(({ id, cluster }) => ({
+      at,
+      cluster,
+      run: id,
+      said: say('run.paused', { who: 'Drover' }),
+    })),
+  }
+}
+
+/** Begins the hold after a restore: stops open work, and records the hosts as the database has them. */
+export const beginHold = async (
+  context: Holding,
+  cause: Pick<RestoreRecord, 'detectedBy' | 'epochSeen'>,
+): Promise<void> => {
+  const { detectedBy: host } = cause
+  const since = context.now()
+  const hosts = Object.fromEntries([...context.world.hosts].map(([id, row]) => [id, summarizeHost(row)]))
+  const said = host === null ? say('recovery.restored') : say('recovery.detected', { host })
+  const { events, ...work } = stopOpenWork(context)
+  await saveRestore(
+    context,
+    { ...cause, since, hosts, confirmed: null },
+    { ...work, settings: [{ key: IS_BACKUP, value: false }], events: [{ at: since, said }, ...events] },
+  )
+  context.log.warn(
+    host === null ? {} : { host },
+    'the database is an older copy: open runs are paused, and repair, catch-up, certificate renewal and pruning are off; see `drover recovery`',
+  )
+}
+
+/** At the start, before any host connects: loads the record, and begins the hold if the file is a backup. */
+export const loadRestore = async (context: Holding): Promise<void> => {
+  context.world.recovery.restore = await readSetting<RestoreRecord>(context.db, RESTORE_SETTING)
+  if ((await readSetting<boolean>(context.db, IS_BACKUP)) === true)
+    await beginHold(context, { detectedBy: null, epochSeen: 0 })
+}

@@ -1,0 +1,75 @@
+import { type Action, type Finding, say } from '@drover/protocol'
+import type { Context } from '../context.ts'
+import type { Round } from '../core/loop/decide-round.ts'
+import { makeAction } from '../core/planner/actions/action.ts'
+import type { ClusterRow } from '../store/clusters.ts'
+import { isHeldAfterRestore } from '../world/recovery.ts'
+import { canReportTokens, type TokenHolder, tokenHolders } from '../world/token-holders.ts'
+import { dispatch } from './dispatch.ts'
+import { explainTokenGap, findTokenGap } from './token-gap.ts'
+
+const RETRY_MS = { first: 15_000, max: 3_600_000 } as const
+const WRITES_TOKENS: readonly Action['kind'][] = ['k3s.config', 'k3s.adopt', 'k3s.rotate']
+
+const revisions = ({ held }: TokenHolder): number =>
+  Object.values(held).reduce((sum, count) => sum + count, 0)
+
+/** Asks a running server for its tokens: the most rotated one first, and the others in turn if that fails. */
+const requestTokens = async (context: Context, cluster: ClusterRow): Promise<void> => {
+  const { world, now } = context
+  const servers = tokenHolders(world, cluster)
+    .filter((holder) => canReportTokens(holder) && holder.isRunning)
+    .toSorted((a, b) => revisions(b) - revisions(a))
+  const { at = -Infinity, count = 0 } = world.recovery.tokenReads.get(cluster.name) ?? {}
+  // A server that has reconnected may have been fixed.
+  const reconnected = servers.find(({ host }) => (world.live.get(host.id)?.onlineAt ?? 0) > at)
+  const isDue = now() >= at + Math.min(RETRY_MS.max, RETRY_MS.first * 2 ** (count - 1))
+  const host = (reconnected ?? (isDue ? servers[count % servers.length] : undefined))?.host
+  if (host === undefined) return
+  const params = { cluster: cluster.spec.cluster, incarnation: cluster.settled.incarnation }
+  const action = makeAction(['tokens.read', host.id], params, say('why.tokens.read', { host: host.name }))
+  const { orders } = await dispatch(context, { cluster, run: null, actions: [action], by: 'recovery' })
+  for (const { id } of orders)
+    world.recovery.tokenReads.set(cluster.name, {
+      order: id,
+      host: host.id,
+      at: now(),
+      count: count + 1,
+      result: null,
+    })
+}
+
+const withFinding = (round: Round, said: Finding['said']): Round => ({
+  ...round,
+  plan: { ...round.plan, findings: [...round.plan.findings, { level: 'asks', said, on: [] }] },
+})
+
+/**
+ * Without a run, the loop still wipes a host that was declared lost when it returns. After a restore that
+ * host may be a member again, so only what a person has just requested goes out.
+ */
+const whileHeld = (round: Round): Round =>
+  withFinding(
+    round.run === null ? { ...round, send: round.send.filter(({ params }) => 'request' in params) } : round,
+    say('finding.restore-unconfirmed'),
+  )
+
+/**
+ * A round without what a coordinator with an outdated database must not do. While the hosts use tokens that
+ * it lacks, it asks a server for them, and a round that would write tokens is skipped, so its run waits.
+ */
+export const restrainRound = async (
+  context: Context,
+  cluster: ClusterRow,
+  decided: Round,
+): Promise<Round> => {
+  const round = isHeldAfterRestore(context.world) ? whileHeld(decided) : decided
+  const host = await findTokenGap(context, cluster)
+  if (host === null) return round
+  await requestTokens(context, cluster)
+  const isSkipped = round.plan.actions.some(({ kind }) => WRITES_TOKENS.includes(kind)) && round.run !== null
+  return withFinding(
+    isSkipped ? { ...round, send: [], run: null, end: null } : round,
+    explainTokenGap(context, cluster, host),
+  )
+}

@@ -1,0 +1,69 @@
+import { HeldSchema, say } from '@drover/protocol'
+import { fromUtf8, utf8 } from '@drover/protocol/node'
+import * as z from 'zod'
+import { commit } from '../commit.ts'
+import type { Context } from '../context.ts'
+import type { Changes } from '../store/changes.ts'
+import type { OrderRow } from '../store/orders.ts'
+import { boxSecret, readSecret, secretId, type SecretRow } from '../store/secrets.ts'
+import { withRotations } from '../world/token-holders.ts'
+import { openTokens } from './adopted-tokens.ts'
+import { tokensHad } from './cluster-tokens.ts'
+import { tokenName } from './order-secret.ts'
+
+const ResultSchema = z.object({ held: HeldSchema })
+
+type Token = { readonly kind: string; readonly revision: number; readonly value: string }
+
+/** A different token of the same revision moves to an unused revision, because snapshots may need it. */
+const rowsFor = async (
+  context: Context,
+  cluster: string,
+  { kind, revision, value }: Token,
+): Promise<SecretRow[]> => {
+  const { db, keys, now } = context
+  const idOf = (which: number): string => secretId(cluster, tokenName(kind, which))
+  const box = (which: number, bytes: Uint8Array): Promise<SecretRow> =>
+    boxSecret({ id: idOf(which), value: bytes, kek: keys.kek, now: now() })
+  const revisions = await tokensHad(context, cluster, kind)
+  if (!revisions.includes(revision)) return [await box(revision, utf8(value))]
+  const stored = await readSecret(db, idOf(revision), keys.kek)
+  if (fromUtf8(stored) === value) return []
+  return [await box(Math.max(...revisions) + 1, stored), await box(revision, utf8(value))]
+}
+
+const changesFor = async (context: Context, order: OrderRow): Promise<Changes | null> => {
+  const cluster = context.world.clusters.get(order.cluster)
+  const result = ResultSchema.safeParse(order.state.kind === 'done' ? order.state.result : null)
+  const tokens = await openTokens(context, order)
+  if (cluster?.settled.roles[order.host] !== 'server' || !result.success || tokens === null) return null
+  const { held } = result.data
+  const rows = (kind: string, value: string): Promise<SecretRow[]> =>
+    rowsFor(context, cluster.name, { kind, revision: held[kind] ?? 0, value })
+  const host = context.world.hosts.get(order.host)?.name ?? order.host
+  const said = say('recovery.tokens-taken', { cluster: cluster.name, host })
+  return {
+    replacedSecrets: [
+      ...(await rows('server-token', tokens.server)),
+      ...(await rows('agent-token', tokens.agent)),
+    ],
+    clusters: [{ ...cluster, settled: withRotations(cluster.settled, [held]) }],
+    events: [{ at: context.now(), cluster: cluster.name, host, said }],
+  }
+}
+
+/**
+ * Stores the tokens from an ended `tokens.read` order, or records why there are none. Any other order is
+ * ignored, and so is one that this start of the coordinator isn't waiting for.
+ */
+export const takeTokens = async (context: Context, order: OrderRow): Promise<void> => {
+  const { tokenReads } = context.world.recovery
+  const read = tokenReads.get(order.cluster)
+  if (read?.order !== order.id) return
+  const changes = await changesFor(context, order)
+  if (changes !== null) await commit(context, changes)
+  const { state } = order
+  const error = 'message' in state ? state.message : "its answer can't be decrypted"
+  const result = changes === null ? { error } : 'taken'
+  tokenReads.set(order.cluster, { ...read, at: context.now(), result })
+}

@@ -1,0 +1,183 @@
+import { type Order, sealContextOf, tokensContextOf } from '@drover/protocol'
+import { fromText, fromUtf8, openSealed, sealSecret, tokenPrint, toText, utf8 } from '@drover/protocol/node'
+import { call } from '@drover/test/kit/coordinator/call.ts'
+import { connectSite, runState, SMALL, step } from '@drover/test/kit/coordinator/drive.ts'
+import { copyDatabase, restoreBackup } from '@drover/test/kit/coordinator/restore-backup.ts'
+import { connectHost, newOrders } from '@drover/test/kit/coordinator/scripted-host.ts'
+import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
+import { greetingOf } from '@drover/test/kit/wire/greeting.ts'
+import { describe, expect, it } from 'vitest'
+import { readSecret } from '../store/secrets.ts'
+
+const world = useSite()
+const CHANGED = `${SMALL}options: { disable: [traefik] }\n`
+const api = (line: Parameters<typeof call>[1], body?: object) =>
+  call(world.coordinator, line, { token: world.admin, ...(body && { body }) })
+const carryOut = async (plan: ReturnType<typeof api>): Promise<void> => {
+  expect(await world.approve(await plan)).toMatchObject({ status: 201 })
+  await world.until('done')
+}
+const rotation = (what: string) => api('POST /api/v1/clusters/home/rotation', { what })
+
+/** The tokens in the last `k3s.config` that the server got. */
+const written = async (): Promise<{ server: string; agent: string }> => {
+  const [{ ledger, keys }] = world.site.hosts
+  const order = ledger.findLast(({ kind }) => kind === 'k3s.config') as Order
+  const open = async (name: string): Promise<string> => {
+    const opened = await openSealed(
+      fromText(order.sealed[name] ?? '') ?? utf8(''),
+      sealContextOf(order, name),
+      keys.sealSecret,
+    )
+    return (opened.ok && fromUtf8(opened.secret)) || 'unreadable'
+  }
+  return { server: await open('server-token'), agent: await open('agent-token') }
+}
+
+/** The server answers the order to read its tokens; without tokens, as its policy denies the step. */
+const answerRead = async (tokens: object | null): Promise<void> => {
+  const [{ coordinator }, [server]] = [world, world.site.hosts]
+  await coordinator.plan()
+  const [order, ...others] = newOrders(coordinator, server).filter(({ kind }) => kind !== 'snapshot.copy')
+  if (order === undefined) throw new Error('the server has no new order')
+  expect([order.kind, others]).toEqual(['tokens.read', []])
+  const key = fromText(order.answerTo ?? '') ?? utf8('')
+  const sealed = toText(await sealSecret(utf8(JSON.stringify(tokens)), tokensContextOf(order), key))
+  const result = { sealed, held: { ...server.facts.config?.held } }
+  server.ledger.push(order)
+  server.outbox.set(order.id, {
+    order: order.id,
+    attempt: 1,
+    ...(tokens === null
+      ? { state: 'refused', code: 'order.policy', message: 'deny_types includes tokens.read' }
+      : { state: 'done', result, recovered: false, elapsedMs: 1 }),
+  })
+  await step(coordinator, world.site)
+  await step(coordinator, world.site)
+}
+
+/** Takes a backup, does more, and restores the backup. Returns the tokens that the server then has. */
+const forget = async (later: () => Promise<void>) => {
+  const file = await copyDatabase(world)
+  await later()
+  await restoreBackup(world, file)
+  await connectSite(world.coordinator, world.site)
+  return written()
+}
+/** The server reconnects, with a Drover agent that says this in its greeting. */
+const greetAs = async (facts: object): Promise<void> => {
+  const [server] = world.site.hosts
+  const greeting = greetingOf(server.keys, { facts: { ...server.keys.facts, ...facts } })
+  await world.coordinator.decide.resume({ ...greeting, claimed: null })
+  await connectHost(world.coordinator, server, world.site.nodes)
+}
+const RELEASED = { takes: ['order'] }
+const create = async (): Promise<void> => {
+  await carryOut(world.forecast())
+  world.site.hosts[0].snapshotToken = tokenPrint((await written()).server)
+}
+const configs = (): number => world.ledger().filter((line) => line.endsWith('k3s.config')).length
+
+describe('with a backup from before a rotation', () => {
+  it.each(['server-token', 'agent-token'])(
+    'of the %s, plans are refused until the tokens are read, and then keep them',
+    async (what) => {
+      await create()
+      const tokens = await forget(async () => {
+        await carryOut(rotation(what))
+        await carryOut(world.forecast(CHANGED))
+      })
+      for (const plan of [await world.forecast(), await rotation(what)]) {
+        expect(plan.text).toContain('finding.tokens-unknown')
+        expect((await world.approve(plan)).json).toMatchObject({ code: 'forecast.fatal' })
+      }
+      await answerRead(tokens)
+      const before = configs()
+      await carryOut(world.forecast(CHANGED))
+      expect(configs()).toBe(before)
+      await carryOut(world.forecast())
+      expect([configs() > before, await written()]).toEqual([true, tokens])
+    },
+  )
+
+  it("a plan that was waiting in the backup can't be approved, before or after the tokens are read", async () => {
+    await create()
+    const plan = await world.forecast(CHANGED)
+    const tokens = await forget(async () => {
+      await carryOut(rotation('agent-token'))
+    })
+    expect((await world.approve(plan)).json).toMatchObject({ code: 'forecast.stale' })
+    await answerRead(tokens)
+    expect((await world.approve(plan)).json).toMatchObject({ code: 'forecast.stale' })
+  })
+
+  it('a released Drover agent gets no order to read them, the plan says to update it, and the cluster can still be deleted', async () => {
+    await create()
+    await forget(() => carryOut(rotation('server-token')))
+    await greetAs(RELEASED)
+    await step(world.coordinator, world.site)
+    expect((await world.forecast()).text).toContain('finding.tokens-old-agent')
+    expect(world.ledger()).not.toContain('node-1 tokens.read')
+    await carryOut(api('POST /api/v1/clusters/home/deletion', { confirm: 'home', without: [] }))
+  })
+})
+
+describe('with a backup from before the cluster', () => {
+  it('adopt advises apply, which needs an updated Drover agent, invents no token and waits for the real ones', async () => {
+    const tokens = await forget(async () => {
+      await create()
+      await carryOut(rotation('agent-token'))
+    })
+    expect((await api('GET /api/v1/recovery')).json).toMatchObject({ unknownClusters: ['home'] })
+    expect((await api('POST /api/v1/clusters/home/adoption', { from: ['node-1'] })).text).toContain(
+      'drover apply',
+    )
+    await greetAs(RELEASED)
+    const refused = await world.forecast(CHANGED)
+    expect(refused.text).toContain('finding.tokens-old-agent')
+    expect((await world.approve(refused)).json).toMatchObject({ code: 'forecast.fatal' })
+    await greetAs({})
+    const [plan, before] = [await world.forecast(CHANGED), configs()]
+    expect(plan.text).toContain('finding.tokens-kept')
+    await world.approve(plan)
+    await answerRead(null)
+    expect([runState(world.coordinator), configs()]).toEqual(['running', before])
+    expect((await api('GET /api/v1/clusters/home')).text).toContain('deny_types includes tokens.read')
+    await greetAs({})
+    await answerRead(tokens)
+    await world.until('done')
+    expect([configs() > before, await written()]).toEqual([true, tokens])
+  })
+})
+
+describe('with a different token of the same revision', () => {
+  const TOKENS = { server: 'the-real-server-token', agent: 'the-real-agent-token' }
+
+  it("the server's newest snapshot gives it away after a restore, and the old token is kept", async () => {
+    await create()
+    const [server] = world.site.hosts
+    const old = await forget(async () => {
+      server.snapshotToken = tokenPrint(TOKENS.server)
+      server.facts = { ...server.facts, snapshots: { first: { cluster: 'home', incarnation: 1 } } }
+    })
+    expect((await world.forecast(CHANGED)).text).toContain('finding.tokens-unknown')
+    await answerRead(TOKENS)
+    await carryOut(world.forecast(CHANGED))
+    const { db, keys } = world.coordinator.context
+    expect(await written()).toEqual(TOKENS)
+    expect(fromUtf8(await readSecret(db, 'cluster/home/server-token-1', keys.kek))).toBe(old.server)
+  })
+
+  it("the Drover agent's refusal makes the coordinator read the tokens, and a retry uses them", async () => {
+    await create()
+    const [server] = world.site.hosts
+    server.script = ({ kind }) => (kind === 'k3s.config' ? { code: 'k3s.token' } : null)
+    const run = await world.approve(await world.forecast(CHANGED))
+    await world.until('asking')
+    server.script = () => null
+    await answerRead(TOKENS)
+    await api(`POST /api/v1/runs/${String(run.json['id'])}/retry`)
+    await world.until('done')
+    expect(await written()).toEqual(TOKENS)
+  })
+})

@@ -1,0 +1,103 @@
+import { type Said, say } from '@drover/protocol'
+import { tokenPrint } from '@drover/protocol/node'
+import type { Context } from '../context.ts'
+import { onceFor } from '../once-for.ts'
+import type { ClusterRow } from '../store/clusters.ts'
+import { hasSecret, readSecret, secretId } from '../store/secrets.ts'
+import {
+  type Named,
+  serverToUpdate,
+  type TokenHolder,
+  tokenHolders,
+  withRotations,
+} from '../world/token-holders.ts'
+import { tokensHad } from './cluster-tokens.ts'
+import { tokenName } from './order-secret.ts'
+
+/** Checks that have passed, so that a round of the loop doesn't read the database. Secrets are never lost. */
+const passedFor = onceFor((_cluster: ClusterRow) => new Set<string>())
+
+const passes = async (cluster: ClusterRow, key: string, check: () => Promise<boolean>): Promise<boolean> => {
+  const passed = passedFor(cluster)
+  if (!passed.has(key) && (await check())) passed.add(key)
+  return passed.has(key)
+}
+
+const hasRevisions = async (
+  { db }: Context,
+  cluster: ClusterRow,
+  { role, held }: TokenHolder,
+): Promise<boolean> => {
+  for (const kind of role === 'server' ? ['server-token', 'agent-token'] : ['agent-token']) {
+    const id = secretId(cluster.name, tokenName(kind, held[kind] ?? 0))
+    if (!(await passes(cluster, id, () => hasSecret(db, id)))) return false
+  }
+  // A snapshot restore goes back to an older server token, so a higher revision of that one proves nothing.
+  return withRotations(cluster.settled, [{ ...held, 'server-token': 0 }]) === cluster.settled
+}
+
+const hasServerToken = async (context: Context, cluster: string, print: string): Promise<boolean> => {
+  for (const revision of await tokensHad(context, cluster, 'server-token')) {
+    const id = secretId(cluster, tokenName('server-token', revision))
+    if (tokenPrint(await readSecret(context.db, id, context.keys.kek)) === print) return true
+  }
+  return false
+}
+
+/**
+ * Revisions can match while the tokens differ: the backup may be of an earlier cluster of this name. A
+ * server's newest snapshot has the print of its token, with Drover agents of every version.
+ */
+const opensSnapshot = async (
+  context: Context,
+  cluster: ClusterRow,
+  { host }: TokenHolder,
+): Promise<boolean> => {
+  const { restore, tokenReads } = context.world.recovery
+  if (restore === null || tokenReads.get(cluster.name)?.result === 'taken') return true
+  const newest = host.facts?.value.facts.snapshots.find((one) => one.cluster === cluster.name && one.opens)
+  return (
+    newest === undefined ||
+    passes(cluster, newest.token, () => hasServerToken(context, cluster.name, newest.token))
+  )
+}
+
+/** A host whose Drover agent has refused the coordinator's token since the tokens were last read. */
+const refusingHost = ({ world }: Context, cluster: string): string | undefined => {
+  const read = world.recovery.tokenReads.get(cluster)
+  const since = read?.result === 'taken' ? read.at : -1
+  for (const { kind, cluster: of, state, host } of world.orders.values()) {
+    const isRefusal = kind === 'k3s.config' && state.kind === 'failed' && state.code === 'k3s.token'
+    if (isRefusal && of === cluster && state.at > since) return world.hosts.get(host)?.name
+  }
+  return undefined
+}
+
+/** An adoption stores the tokens with the result of its first order. */
+const isAdopting = ({ world }: Context, cluster: string): boolean =>
+  [...world.orders.values()].some(
+    (order) => order.kind === 'k3s.adopt' && order.cluster === cluster && order.endedAt === null,
+  )
+
+/** The name of a connected host that uses a token or key that the coordinator lacks; null if there is none. */
+export const findTokenGap = async (context: Context, cluster: ClusterRow): Promise<string | null> => {
+  if (isAdopting(context, cluster.name)) return null
+  for (const holder of tokenHolders(context.world, cluster).filter(({ isOnline }) => isOnline)) {
+    const isKnown =
+      (await hasRevisions(context, cluster, holder)) && (await opensSnapshot(context, cluster, holder))
+    if (!isKnown) return holder.host.name
+  }
+  return refusingHost(context, cluster.name) ?? null
+}
+
+/** Explains a gap on `host`, and what keeps the coordinator from closing it. */
+export const explainTokenGap = ({ world }: Context, named: Named, host: string): Said => {
+  const about = { host, cluster: named.name }
+  const outdated = serverToUpdate(tokenHolders(world, named))
+  if (outdated !== undefined) return say('finding.tokens-old-agent', { ...about, server: outdated })
+  const read = world.recovery.tokenReads.get(named.name)
+  if (read === undefined || read.result === null || read.result === 'taken')
+    return say('finding.tokens-unknown', about)
+  const server = world.hosts.get(read.host)?.name ?? read.host
+  return say('finding.tokens-unreadable', { ...about, server, message: read.result.error })
+}

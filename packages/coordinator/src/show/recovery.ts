@@ -1,0 +1,51 @@
+import { byName, canonicalJson, type Recovery, textDigest } from '@drover/protocol'
+import type { Context } from '../context.ts'
+import type { HostRow } from '../store/hosts.ts'
+import { summarizeHost } from '../world/host-summary.ts'
+import type { RestoreRecord } from '../world/recovery.ts'
+import type { World } from '../world/world.ts'
+
+const differencesOf = (host: HostRow, { hosts }: RestoreRecord): Recovery['differences'] => {
+  const [backup, now] = [hosts[host.id], summarizeHost(host)]
+  const changed = [...new Set([...Object.keys(backup ?? {}), ...Object.keys(now)])]
+    .map((what) => ({ host: host.name, what, backup: backup?.[what] ?? 'none', now: now[what] ?? 'none' }))
+    .filter((one) => one.backup !== one.now)
+  return backup === undefined
+    ? [{ host: host.name, what: 'enrolled', backup: 'no', now: 'yes' }, ...changed]
+    : changed
+}
+
+type Comparison = Pick<Recovery, 'differences' | 'unreported' | 'unknownClusters'>
+
+const compare = (world: World, restore: RestoreRecord | null): Comparison => {
+  if (restore === null || restore.confirmed !== null)
+    return { differences: [], unreported: [], unknownClusters: [] }
+  const hosts = [...world.hosts.values()].toSorted((a, b) => byName(a.name, b.name))
+  const hasReported = ({ facts }: HostRow): boolean => facts !== null && facts.seenAt >= restore.since
+  const reported = hosts.filter(hasReported)
+  const claimed = new Set(reported.flatMap(({ facts }) => facts?.value.facts.claim?.cluster ?? []))
+  return {
+    differences: reported.flatMap((host) => differencesOf(host, restore)),
+    unreported: hosts.filter((host) => !hasReported(host)).map(({ name }) => name),
+    unknownClusters: [...claimed].filter((name) => !world.clusters.has(name)),
+  }
+}
+
+/** The hold after a restore, with how the hosts differ from the backup. */
+export const showRecovery = ({ world, epoch }: Pick<Context, 'world' | 'epoch'>): Recovery => {
+  const { restore } = world.recovery
+  const { since = null, detectedBy = null, confirmed = null, epochSeen = 0 } = restore ?? {}
+  const comparison = compare(world, restore)
+  return {
+    held: since !== null && confirmed === null,
+    since,
+    detectedBy,
+    confirmed,
+    pausedRuns: [...world.runs.values()]
+      .filter(({ state }) => state.kind === 'paused' && state.said.code === 'run.paused.restore')
+      .map(({ id, cluster }) => ({ id, cluster })),
+    ...comparison,
+    needsPromotion: epochSeen >= epoch,
+    digest: textDigest(canonicalJson({ since, ...comparison })),
+  }
+}

@@ -1,0 +1,27 @@
+import Database from 'better-sqlite3'
+
+/** The empty file beside a database that its coordinator locks. */
+export const lockFileOf = (database: string): string => `${database}.lock`
+
+/**
+ * Takes the lock of a database and returns how to release it; null if it is taken. It is a POSIX file lock,
+ * taken through SQLite because Node has no call for it, so the kernel releases it when the process dies. Keep
+ * the returned function: the lock also ends when that is garbage-collected.
+ */
+export const tryLock = (
+  database: string,
+  binding: { readonly nativeBinding?: string },
+): (() => void) | null => {
+  const { nativeBinding } = binding
+  const raw = new Database(lockFileOf(database), { timeout: 0, ...(nativeBinding && { nativeBinding }) })
+  try {
+    // Nothing is written, so this works on a full disk too.
+    raw.pragma('journal_mode = MEMORY')
+    raw.exec('begin exclusive')
+    return () => void raw.close()
+  } catch (error) {
+    raw.close()
+    if (error instanceof Database.SqliteError && error.code === 'SQLITE_BUSY') return null
+    throw error
+  }
+}

@@ -1,0 +1,70 @@
+import { Capability, type Held, type Rotated, type Settled } from '@drover/protocol'
+import { DATASTORE_KINDS, IN_DATASTORE } from '../core/planner/rotations/held.ts'
+import type { HostRow } from '../store/hosts.ts'
+import { isCloned, membersOf, type World } from './world.ts'
+
+/** A cluster, or a plan for one. */
+export type Named = { readonly name: string; readonly settled: Settled }
+
+/** A host on which k3s has run for a cluster, and the revisions of the tokens and keys that it has. */
+export type TokenHolder = {
+  readonly host: HostRow
+  readonly role: 'server' | 'agent'
+  readonly held: Held
+  readonly isOnline: boolean
+  readonly isRunning: boolean
+}
+
+const holderOf = (world: World, host: HostRow, { name, settled }: Named): readonly TokenHolder[] => {
+  if (host.facts === null || isCloned(host)) return []
+  const { claim, k3s, config } = host.facts.value.facts
+  if (claim?.cluster !== name || claim.incarnation !== settled.incarnation || k3s?.wasActive !== true)
+    return []
+  const isOnline = world.live.get(host.id)?.online === true
+  const holder = {
+    host,
+    role: k3s.role,
+    held: { ...config?.held },
+    isOnline,
+    isRunning: k3s.state === 'active',
+  }
+  return k3s.role === settled.roles[host.id] ? [holder] : []
+}
+
+/**
+ * The members whose reports show which tokens a cluster uses: its servers. Agents count only while no server
+ * is connected, because one may be left over from an earlier cluster of the same name.
+ */
+export const tokenHolders = (world: World, cluster: Named): readonly TokenHolder[] => {
+  const { roles } = cluster.settled
+  const members = membersOf(world, roles)
+  const servers = members.filter(({ id }) => roles[id] === 'server')
+  const hasServer = servers.some(({ id }) => world.live.get(id)?.online === true)
+  return (hasServer ? servers : members).flatMap((host) => holderOf(world, host, cluster))
+}
+
+/** Whether a holder is a connected server whose Drover agent has the step `tokens.read`. */
+export const canReportTokens = ({ role, isOnline, host }: TokenHolder): boolean =>
+  role === 'server' && isOnline && host.capability >= Capability.tokenRecovery
+
+/** The name of a connected server whose Drover agent must be updated before the tokens can be read. */
+export const serverToUpdate = (holders: readonly TokenHolder[]): string | undefined =>
+  holders.some(canReportTokens)
+    ? undefined
+    : holders.find(({ role, isOnline }) => role === 'server' && isOnline)?.host.name
+
+/** The settled choices with every rotation that these revisions show. No count goes down. */
+export const withRotations = (settled: Settled, all: readonly Held[]): Settled => {
+  const kinds = [
+    ...DATASTORE_KINDS.map((kind) => [kind, IN_DATASTORE[kind].stages] as const),
+    ['agent-token', 1] as const,
+  ]
+  const ahead = kinds
+    .map(
+      ([kind, stages]) =>
+        [kind, Math.ceil(Math.max(0, ...all.map((held) => held[kind] ?? 0)) / stages)] as const,
+    )
+    .filter(([kind, count]) => count > (settled.rotated?.[kind] ?? 0))
+  const rotated: Rotated = { ...settled.rotated, ...Object.fromEntries(ahead) }
+  return ahead.length === 0 ? settled : { ...settled, rotated }
+}

@@ -1,0 +1,34 @@
+/** Messages about a coordinator whose database is older than its hosts. */
+export const RECOVERY_SENTENCES = {
+  'step.tokens.read': 'read the tokens of {cluster}, encrypted for the coordinator',
+  'why.tokens.read': "the coordinator doesn't have the tokens that {host} uses",
+  'run.paused.restore':
+    "it was open in the backup that the coordinator's database is from, and may have ended or been cancelled since",
+  'recovery.restored': "the coordinator's database was restored from a backup",
+  'recovery.detected': "the coordinator's database is an older copy: {host} knows of a later state",
+  'recovery.confirmed': '{who} confirmed the restore of the coordinator',
+  'recovery.tokens-taken': 'the coordinator took the tokens of {cluster} from {host}',
+  'finding.restore-unconfirmed':
+    "the coordinator's database is from a backup, so repair, catch-up, certificate renewal and pruning are off",
+  'finding.tokens-unknown':
+    "{host} uses a token or key of {cluster} that the coordinator doesn't have, so Drover doesn't change {cluster} until it has read the tokens from a running server",
+  'finding.tokens-unreadable':
+    "{host} uses a token or key of {cluster} that the coordinator doesn't have, and reading the tokens from {server} failed: {message}",
+  'finding.tokens-old-agent':
+    "{host} uses a token or key of {cluster} that the coordinator doesn't have, and the Drover agent on {server} is too old to report it",
+  'finding.tokens-kept':
+    '{cluster} already runs on {host}: it keeps its tokens, which Drover reads from a server',
+} as const
+
+/** What to do about each of those findings. */
+export const RECOVERY_FIXES = {
+  'finding.restore-unconfirmed':
+    'see how the hosts differ from the backup with drover recovery, then run drover recovery confirm',
+  'finding.tokens-unknown':
+    'make sure that a server is connected and runs k3s; Drover then reads them within seconds, and you can plan again',
+  'finding.tokens-unreadable':
+    'fix that on {server}, and run sudo systemctl restart drover-agent there; Drover then tries again',
+  'finding.tokens-old-agent':
+    'update it: run drover install-line and paste the line on {server}. Drover then reads the tokens by itself',
+  'finding.tokens-kept': 'nothing to do',
+} as const

@@ -1,0 +1,27 @@
+import * as z from 'zod'
+import { ClusterNameSchema } from '../ids.ts'
+import { HeldSchema } from '../rotation.ts'
+import { say } from '../say/render.ts'
+import { defineStep } from '../step.ts'
+
+/** Gives a coordinator that was restored from an older backup the tokens that a running server uses. */
+export const tokensRead = defineStep({
+  kind: 'tokens.read',
+  summary:
+    'Reads the server token and the agent token that a running server uses, and encrypts them for the coordinator.',
+  params: () => z.strictObject({ cluster: ClusterNameSchema, incarnation: z.int().min(1) }),
+  result: () =>
+    z.strictObject({
+      sealed: z.string().max(60_000).describe('the tokens, base64url, encrypted for answerTo'),
+      held: HeldSchema.describe('which revision of each token and key the server has'),
+    }),
+  class: () => 'observe',
+  consent: 'allow',
+  describe: ({ cluster }) => say('step.tokens.read', { cluster }),
+  touches: () => [],
+  effect: () => ({}),
+  secrets: () => [],
+  timeout: 30_000,
+  undo: 'undoes',
+  example: { cluster: ClusterNameSchema.parse('home'), incarnation: 1 },
+})

@@ -1,0 +1,41 @@
+import { cpSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { sql } from 'kysely'
+import { restore } from '../../../packages/coordinator/src/commands/restore.ts'
+import { homeAt } from '../../../packages/coordinator/src/home.ts'
+import { startTestCoordinator } from './coordinator.ts'
+import type { SiteWorld } from './use-site.ts'
+
+/** Copies the database as it is, without the mark that Drover's own backups have. Returns the file. */
+export const copyDatabase = async ({ coordinator: { root, context } }: SiteWorld): Promise<string> => {
+  const file = join(root, 'older.db')
+  await sql`vacuum into ${file}`.execute(context.db)
+  return file
+}
+
+/** Stops the coordinator, does something to its folder, and starts it a minute later. No host is connected. */
+export const restartWith = async (
+  world: SiteWorld,
+  work: (root: string) => unknown = () => undefined,
+): Promise<void> => {
+  const { root, clock, stop } = world.coordinator
+  await stop()
+  await work(root)
+  clock.advance(60_000)
+  world.coordinator = await startTestCoordinator({ root, clock })
+}
+
+/** Runs `drover-coordinator restore FILE --yes` between two starts, and returns what it printed. */
+export const restoreBackup = async (world: SiteWorld, file: string): Promise<string> => {
+  const printed: string[] = []
+  const terminal = { out: (text: string) => void printed.push(text), ask: async () => null }
+  await restartWith(world, (root) => restore([file, '--yes'], { home: homeAt(root), now: 0 }, terminal))
+  return printed.join('')
+}
+
+/** Puts a file in the place of the database between two starts, as a copy of an older data folder does. */
+export const copyBackByHand = (world: SiteWorld, file: string): Promise<void> =>
+  restartWith(world, (root) => {
+    for (const end of ['-wal', '-shm']) rmSync(homeAt(root).database + end, { force: true })
+    cpSync(file, homeAt(root).database)
+  })

@@ -1,0 +1,82 @@
+import { cpSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import type { Recovery } from '@drover/protocol'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { openSite, type Site } from './drover/site.ts'
+import { skipOrFail } from './skip-or-fail.ts'
+import { until } from './until.ts'
+
+const spec = (maxPods: number): string => `cluster: home
+k3s: { version: VERSION }
+servers: { names: [one] }
+options: { disable: [coredns, local-storage, metrics-server, servicelb, traefik], kubelet-arg: [max-pods=${String(maxPods)}] }
+`
+const LONG = { timeoutMs: 600_000 }
+
+describe.skipIf(skipOrFail())('a coordinator whose database is older than its cluster', () => {
+  let site: Site
+  let rotated = ''
+  const file = (name: string): string => join(site.place, name)
+  const apply = (maxPods: number) =>
+    site.must(['apply', '-f', site.spec('home', spec(maxPods)), '--yes', '--wait'], LONG)
+  const tokens = () => site.lab.host('one').must('cat /etc/rancher/k3s/drover-*-token')
+  /** Changes the data folder between two starts, and returns the report once the host has reported. */
+  const restartWith = async (change: () => unknown): Promise<Recovery> => {
+    await site.killCoordinator()
+    await change()
+    await site.startCoordinator()
+    const reported = async (): Promise<Recovery | null> => {
+      const report = JSON.parse(await site.must(['recovery', '-o', 'json'])) as Recovery
+      return report.held && report.unreported.length === 0 ? report : null
+    }
+    return until('the report of the host', reported, { limitMs: 180_000, everyMs: 2000 })
+  }
+  const restore = (name: string) => restartWith(() => site.atCoordinator('restore', file(name), '--yes'))
+
+  beforeAll(async () => {
+    site = await openSite({ name: 'restored', hosts: { one: 'server' } })
+    await site.atCoordinator('backup', file('before-cluster.db'))
+    await apply(101)
+    await site.atCoordinator('backup', file('before-rotation.db'))
+    await site.must(['rotate', 'server-token', 'home', '--yes', '--wait'], LONG)
+    rotated = await tokens()
+  }, 1_200_000)
+  afterAll(() => site.close())
+
+  test('from before a rotation: takes the token of the server, and restarts k3s with it', async () => {
+    const { differences } = await restore('before-rotation.db')
+    expect(differences).toContainEqual({
+      host: 'one',
+      what: 'server-token revision',
+      backup: 'none',
+      now: '1',
+    })
+    expect(await site.must(['status'])).toContain('drover recovery confirm')
+    await until(
+      'the tokens',
+      async () => !(await site.must(['status', '-o', 'json'])).includes('finding.tokens-') || null,
+      { limitMs: 120_000, everyMs: 2000 },
+    )
+    await apply(102)
+    expect(await tokens()).toBe(rotated)
+    await site.must(['recovery', 'confirm', '--yes'])
+  }, 900_000)
+
+  test('from before the cluster: apply keeps its tokens', async () => {
+    expect(await restore('before-cluster.db')).toMatchObject({ unknownClusters: ['home'] })
+    await apply(103)
+    expect(await tokens()).toBe(rotated)
+    await site.must(['recovery', 'confirm', '--yes'])
+  }, 900_000)
+
+  test('copied back by hand: the host gives it away', async () => {
+    const [home, copy] = [file('coordinator'), file('copy')]
+    cpSync(home, copy, { recursive: true, filter: (path) => !path.includes('/artifacts/') })
+    await site.must(['snapshot', 'now', 'home'], LONG)
+    const report = await restartWith(() => {
+      rmSync(join(home, 'drover.db-wal'), { force: true })
+      cpSync(copy, home, { recursive: true })
+    })
+    expect(report).toMatchObject({ detectedBy: 'one' })
+  }, 900_000)
+})
