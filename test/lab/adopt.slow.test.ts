@@ -1,5 +1,6 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { K3S } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { installAsUpstream, startOf } from './drover/installers-k3s.ts'
 import { openSite, type Site } from './drover/site.ts'
@@ -35,14 +36,61 @@ describe.skipIf(skipOrFail())('a k3s that its own installer made', () => {
   const argsOf = (node: string): Promise<string> =>
     kubectl('get', 'node', node, '-o', 'jsonpath={.metadata.annotations.k3s\\.io/node-args}')
 
+  /** The stand-in has no kubelet that could apply the argument, so only a real k3s shows it as capacity. */
+  const expectMaxPods = async (node: string, pods: string): Promise<void> => {
+    expect(await argsOf(node)).toContain(`"--kubelet-arg","max-pods=${pods}"`)
+    if (site.k3s.isReal)
+      expect(await kubectl('get', 'node', node, '-o', 'jsonpath={.status.capacity.pods}')).toBe(pods)
+  }
+  /** The server gets the file that Drover 0.1.0 wrote for it, and restarts with that. */
+  const damageAndRepair = async (spec: string): Promise<void> => {
+    const one = site.lab.host('one')
+    await one.writeFile(
+      K3S.adopted,
+      'kubelet-arg: "true"\nmax-pods: "77"\nwrite-kubeconfig-mode: "644"\n',
+      0o600,
+    )
+    await one.must('systemctl restart --no-block k3s')
+    if (site.k3s.isReal)
+      await until(
+        'k3s to exit',
+        async () =>
+          (await one.sh('journalctl -u k3s | grep "unknown flag: --true"')).code === 0 ? true : null,
+        { limitMs: 300_000, everyMs: 1000 },
+      )
+    await until('status to name the damage', async () =>
+      (await site.drover(['status', 'mine'])).stdout.includes('wrong values for kubelet-arg, max-pods')
+        ? true
+        : null,
+    )
+    const output = await site.must(['apply', '-f', spec, '--yes', '--wait'], { timeoutMs: 300_000 })
+    expect(output).toContain('repair kubelet-arg, max-pods in 60-adopted.yaml')
+    // A real k3s recovers by itself; the stand-in runs on with the argument that it ignores.
+    if (!site.k3s.isReal) await restart()
+    await until(
+      'k3s to run with the repaired settings',
+      async () =>
+        (await argsOf('one').catch(() => '')).includes('max-pods=77') &&
+        (await one.sh('systemctl is-active k3s')).code === 0
+          ? true
+          : null,
+      { limitMs: 300_000, everyMs: 1000 },
+    )
+    await expectMaxPods('one', '77')
+    expect((await site.drover(['status', 'mine'])).stdout).not.toContain('wrong values')
+  }
+
   test('is taken over without a restart, and is like any other from then on', async () => {
     const { lab, k3s } = site
     const [one, two, three] = [lab.host('one'), lab.host('two'), lab.host('three')]
-    await installAsUpstream(one, k3s, { role: 'server', flags: [...OFF, '--write-kubeconfig-mode', '644'] })
+    await installAsUpstream(one, k3s, {
+      role: 'server',
+      flags: [...OFF, '--write-kubeconfig-mode', '644', '--kubelet-arg=--max-pods=77'],
+    })
     const token = (await one.readFile('/var/lib/rancher/k3s/server/node-token')).trim()
     await installAsUpstream(two, k3s, {
       role: 'agent',
-      flags: ['--node-label', 'tier=web'],
+      flags: ['--node-label', 'tier=web', '--kubelet-arg', '--max-pods=66'],
       env: { K3S_URL: `https://${one.address}:6443`, K3S_TOKEN: token },
     })
     await until('an object from before', async () =>
@@ -74,6 +122,11 @@ describe.skipIf(skipOrFail())('a k3s that its own installer made', () => {
       expect(runs[0]).toContain(word)
     expect(runs[1]).toContain('tier=web')
     expect((await one.must('stat -c %a /etc/rancher/k3s/k3s.yaml')).trim()).toBe('644')
+
+    await expectMaxPods('one', '77')
+    await expectMaxPods('two', '66')
+
+    await damageAndRepair(file)
 
     const spec = readFileSync(file, 'utf8')
     const grown = site.spec('grown', spec.replace('names: [two]', 'names: [two, three]'))

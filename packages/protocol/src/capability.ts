@@ -30,6 +30,8 @@ export const Capability = {
   reportsCapability: 3,
   /** 3: reports the tokens of a running server, and refuses to replace a token that works. */
   tokenRecovery: 3,
+  /** 3: parses the flags of k3s as k3s does, and finds and repairs what an earlier adoption damaged. */
+  exactAdoption: 3,
 } as const
 
 /** The capability of the Drover agent of this build. */

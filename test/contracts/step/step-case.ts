@@ -30,6 +30,7 @@ import { createFakeHost, fakeBinary, type FakeHostOptions } from '../../kit/fake
 import { putUfw } from '../../kit/fake-host/sim-ufw.ts'
 import { putOthersK3s } from '../../kit/fake-host/others-k3s.ts'
 import { putOwnTokens } from '../../kit/fake-host/own-tokens.ts'
+import { putDamagedSettings, putOthersK3s } from '../../kit/fake-host/others-k3s.ts'
 import { joinEtcd } from '../../kit/fake-host/sim-etcd.ts'
 import { changeWorld } from '../../kit/fake-host/world.ts'
 
@@ -122,6 +123,7 @@ export const PARAMS: { readonly [K in StepKind]: StepParams<K> } = {
   'kubeconfig.read': { request: REQUEST, server: 'https://10.0.0.11:6443', context: 'home' },
   'tokens.read': { cluster: CLUSTER, incarnation: 1 },
   'k3s.uninstall': { role: 'server', cluster: CLUSTER, request: REQUEST },
+  'k3s.repair-settings': { role: 'server', cluster: CLUSTER, keys: ['kubelet-arg', 'max-pods'] },
   'k3s.release': { role: 'server', cluster: CLUSTER, request: REQUEST },
   'snapshot.take': { name: 'first', cluster: CLUSTER, incarnation: 1, datastore: 'sqlite' },
   'snapshot.copy': { snapshot: OLDER_SNAPSHOT },
@@ -220,6 +222,7 @@ const BEFORE: { readonly [K in StepKind]: readonly StepKind[] } = {
   'kubeconfig.read': RUNNING,
   'tokens.read': RUNNING,
   'k3s.uninstall': ['binary.install', 'sysctl.set', 'k3s.config', 'route.keep', 'vip.set', 'k3s.start'],
+  'k3s.repair-settings': RUNNING,
   'k3s.release': [...RUNNING, 'sysctl.set', 'schedule.set', 'vip.set'],
   'snapshot.take': RUNNING,
   'snapshot.copy': [],
@@ -351,6 +354,7 @@ const OLDER_OF: Partial<Record<StepKind, readonly string[]>> = {
 const OTHERS: Partial<Record<StepKind, (root: string) => void>> = {
   'etcd.promote': (root) => joinEtcd(root, JOINER),
   'k3s.adopt': putOthersK3s,
+  'k3s.repair-settings': putDamagedSettings,
   'firewall.replace': putUfw,
   'tokens.read': putOwnTokens,
 }

@@ -46,3 +46,10 @@ export const putOthersK3s = (root: string): void => {
   symlinkSync('token', `${root}${server}/agent-token`)
   simReload(root)
 }
+
+/** Leaves the files that Drover 0.1.0 wrote when it adopted a k3s with `--kubelet-arg=--max-pods=77`. */
+export const putDamagedSettings = (root: string): void => {
+  mkdirSync(`${root}${K3S.beforeDrover}`, { recursive: true })
+  writeFileSync(`${root}${K3S.beforeDrover}/config.yaml`, 'kubelet-arg: ["--max-pods=77"]\n')
+  writeFileSync(`${root}${K3S.adopted}`, 'kubelet-arg: "true"\nmax-pods: "77"\n', { mode: 0o600 })
+}

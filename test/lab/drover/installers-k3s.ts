@@ -49,12 +49,36 @@ ${flags.map((flag) => `\t'${flag}' \\\n`).join('')}
 
 const SCRIPT = '#!/bin/sh\nset -x\n'
 
-/** Leaves on a host what k3s's own installer script does, and starts k3s. */
+const quote = (word: string): string => `'${word}'`
+
+const runInstaller = async (
+  host: Host,
+  script: string,
+  { role, flags = [], env = {} }: Installed,
+): Promise<void> => {
+  await host.writeFile('/root/k3s-install.sh', readFileSync(script), 0o755)
+  const variables = Object.entries(env).map(([name, value]) => `${name}=${quote(value)}`)
+  const command = [
+    'INSTALL_K3S_SKIP_DOWNLOAD=true',
+    ...variables,
+    '/root/k3s-install.sh',
+    role,
+    ...flags.map(quote),
+  ]
+  await host.must(command.join(' '), { timeoutMs: 300_000 })
+}
+
+/**
+ * Installs and starts k3s with its own install.sh where `K3S_INSTALL_SH` names a copy, and otherwise leaves
+ * the same files as that script.
+ */
 export const installAsUpstream = async (host: Host, k3s: K3sBinary, told: Installed): Promise<void> => {
   const unit = told.role === 'server' ? 'k3s' : 'k3s-agent'
   const env = Object.entries(told.env ?? {}).map(([name, value]) => `${name}='${value}'\n`)
   if (told.config !== undefined) await host.writeFile('/etc/rancher/k3s/config.yaml', told.config)
   await host.writeFile('/usr/local/bin/k3s', readFileSync(k3s.path), 0o755)
+  const script = process.env['K3S_INSTALL_SH'] ?? ''
+  if (script !== '') return runInstaller(host, script, told)
   await host.must('cd /usr/local/bin && ln -sf k3s kubectl && ln -sf k3s crictl && ln -sf k3s ctr')
   await host.writeFile('/usr/local/bin/k3s-killall.sh', SCRIPT, 0o755)
   await host.writeFile(`/usr/local/bin/${unit}-uninstall.sh`, SCRIPT, 0o755)

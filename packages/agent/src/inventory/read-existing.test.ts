@@ -2,6 +2,7 @@ import { X509Certificate } from 'node:crypto'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
+import { createFakeHost } from '@drover/test/kit/fake-host/fake-host.ts'
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { newAuthority, signLeaf } from '../../../../test/kit/k3s-double/src/pki/certificates.ts'
 import { newKey } from '../../../../test/kit/k3s-double/src/pki/keys.ts'
@@ -33,7 +34,7 @@ describe('a k3s that is not from Drover', () => {
     ({
       data: folder,
       host: {
-        files: { sha256: async () => 'a'.repeat(64) },
+        files: { ...createFakeHost({ root: folder }).files, sha256: async () => 'a'.repeat(64) },
         units: { state: async (unit: string) => ({ active: unit === active ? 'active' : 'inactive' }) },
         kube: {
           look: async (by: { who: string; port: number }, path: string) => {
@@ -79,11 +80,11 @@ describe('a k3s that is not from Drover', () => {
   })
 
   it('is told of with what stands in its config files and does not run yet', async () => {
-    put('etc/config.yaml', 'disable: [traefik]\ntls-san: [k3s.example]\n')
-    put('etc/config.yaml.d/10-more.yaml', 'node-label+: [tier=web]\n')
-    put('etc/config.yaml.d/README', 'debug: true\n')
+    put('etc/rancher/k3s/config.yaml', 'disable: [traefik]\ntls-san: [k3s.example]\n')
+    put('etc/rancher/k3s/config.yaml.d/10-more.yaml', 'node-label+: [tier=web]\n')
+    put('etc/rancher/k3s/config.yaml.d/README', 'debug: true\n')
     const tools = toolsOf('k3s', { 'kubelet 6443 /api/v1/nodes/one': NODE })
-    expect(await readExisting(tools, join(folder, 'etc'))).toMatchObject({
+    expect(await readExisting(tools)).toMatchObject({
       pending: ['node-label', 'tls-san'],
     })
   })

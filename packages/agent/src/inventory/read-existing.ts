@@ -2,18 +2,17 @@ import { X509Certificate } from 'node:crypto'
 import { dirname } from 'node:path'
 import { type ExistingK3s, ExistingK3sSchema, K3S, type Role, unitFileOf, unitOf } from '@drover/protocol'
 import * as z from 'zod'
-import { type NodeSettings, parseNodeSettings } from '../core/k3s/node-settings.ts'
-import { asKubelet } from '../host/kube.ts'
+import type { NodeSettings } from '../core/k3s/node-settings.ts'
+import { fileSourceOf, readRunningSettings } from '../host/read/k3s-settings.ts'
 import { nodeNameIn } from '../host/read/own-pods.ts'
 import { jsonAs } from '../core/parse/json-as.ts'
-import { yamlTopKeys } from '../core/parse/yaml-keys.ts'
 import { parseNodeList } from '../core/parse/node-list.ts'
 import { absolutePath } from '../host/path.ts'
 import type { CollectorTools } from './collector.ts'
 import { existing } from './existing.ts'
 import { findExposedTokens } from './exposed-tokens.ts'
+import { readStartup } from './read-startup.ts'
 import { readText } from './read-text.ts'
-import { settingsFiles } from './settings-files.ts'
 
 const AS_ADMIN = { who: 'admin', port: 6443 } as const
 
@@ -29,9 +28,7 @@ const runningRole = async ({ host }: CollectorTools): Promise<Role | null> => {
 /** What k3s says at the host's own Node, whose name is in the certificate of its kubelet. */
 const readSettings = async ({ host, data }: CollectorTools, role: Role): Promise<NodeSettings | null> => {
   const name = nodeNameIn((await readText(`${data}/agent/client-kubelet.crt`)) ?? '')
-  if (name === null) return null
-  const answer = await host.kube.look(asKubelet(role), `/api/v1/nodes/${name}`)
-  return parseNodeSettings(answer?.body ?? '')
+  return name === null ? null : readRunningSettings(host, role, name)
 }
 
 /** The last certificate of the CA's file is its root: it stays when those before it are renewed. */
@@ -84,21 +81,8 @@ const readServer = async (
   }
 }
 
-/**
- * What stands in its config files and not in what it was started with: written since, or a word that k3s
- * doesn't know.
- */
-const readPending = async (
-  folder: string,
-  { flags }: NodeSettings,
-): Promise<Pick<ExistingK3s, 'pending'>> => {
-  const texts = await Promise.all((await settingsFiles(folder)).map((file) => readText(file)))
-  const keys = texts.flatMap((text) => yamlTopKeys(text ?? ''))
-  const pending = [...new Set(keys)].filter((key) => flags[key] === undefined).toSorted()
-  return pending.length === 0 ? {} : { pending: pending.slice(0, 64) }
-}
-
-const readExposed = async (settings: string, role: Role): Promise<Pick<ExistingK3s, 'exposed'>> => {
+const readExposed = async (role: Role): Promise<Pick<ExistingK3s, 'exposed'>> => {
+  const settings = dirname(K3S.configFile)
   const environment = `/etc/default/${unitOf(role)}`
   const exposed = await findExposedTokens({ unit: unitFileOf(role), settings, environment })
   return exposed.length === 0 ? {} : { exposed }
@@ -108,10 +92,7 @@ const readExposed = async (settings: string, role: Role): Promise<Pick<ExistingK
  * The k3s that runs on this host and isn't Drover's, by its own word; null where none runs, or where it
  * doesn't answer.
  */
-export const readExisting = async (
-  tools: CollectorTools,
-  settingsAt = dirname(K3S.configFile),
-): Promise<ExistingK3s | null> => {
+export const readExisting = async (tools: CollectorTools): Promise<ExistingK3s | null> => {
   const role = await runningRole(tools)
   if (role === null) return null
   const settings = await readSettings(tools, role)
@@ -125,8 +106,8 @@ export const readExisting = async (
     role,
     sha256,
     ca,
-    ...(await readPending(settingsAt, settings)),
-    ...(await readExposed(settingsAt, role)),
+    ...(await readStartup(fileSourceOf(tools.host), role, settings.flags)),
+    ...(await readExposed(role)),
     managers: await readManagers(tools, role),
     ...(role === 'server' ? await readServer(tools, settings) : {}),
   }

@@ -1,5 +1,6 @@
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
+import { isConfigDropIn } from '../core/k3s/settings/startup.ts'
 
 /** The files that k3s takes its settings from, in the order in which it reads them; some may not be there. */
 export const settingsFiles = async (folder: string): Promise<readonly string[]> => {
@@ -8,7 +9,7 @@ export const settingsFiles = async (folder: string): Promise<readonly string[]> 
   return [
     join(folder, 'config.yaml'),
     ...names
-      .filter((name) => /\.ya?ml$/.test(name))
+      .filter(isConfigDropIn)
       .toSorted()
       .map((name) => join(dropIns, name)),
   ]

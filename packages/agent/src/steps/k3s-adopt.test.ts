@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import type { StepParams, TypedOrder } from '@drover/protocol'
 import { carryOut, pictureOf } from '@drover/test/contracts/step/carry-out.ts'
 import { createModels } from '@drover/test/contracts/step/models.ts'
@@ -35,6 +35,13 @@ describe('k3s.adopt', () => {
     ])
   })
 
+  it('removes the 60-adopted.yaml of an earlier adoption when the spec has all settings', async () => {
+    const root = await fresh('k3s.adopt')
+    writeFileSync(`${root}${K3S}/config.yaml.d/60-adopted.yaml`, 'disable: [traefik]\n')
+    expect(await carryOut({ root, order: order({ kept: {} }) })).toMatchObject({ type: 'DONE' })
+    expect(existsSync(`${root}${K3S}/config.yaml.d/60-adopted.yaml`)).toBe(false)
+  })
+
   it('gives another server the tokens of the first, where they are its own', async () => {
     const root = await fresh('k3s.adopt')
     const before = pictureOf(root)
@@ -53,6 +60,15 @@ describe('k3s.adopt', () => {
   it.each<[string, (root: string) => void, Partial<StepParams<'k3s.adopt'>>]>([
     ['another binary', () => undefined, { sha256: 'f'.repeat(64) }],
     ['another datastore', () => undefined, { datastore: 'etcd' }],
+    [
+      'flags in a systemd drop-in',
+      (root) => {
+        mkdirSync(`${root}/etc/systemd/system/k3s.service.d`)
+        const text = '[Service]\nExecStart=\nExecStart=/usr/local/bin/k3s server --debug\n'
+        writeFileSync(`${root}/etc/systemd/system/k3s.service.d/override.conf`, text)
+      },
+      {},
+    ],
     ['no token', (root) => rmSync(`${root}${OWN_TOKEN}`), {}],
     [
       'a service that does not run',

@@ -9,6 +9,7 @@ import { readDatastore } from '../host/read/datastore.ts'
 import { AT, readClaim, readInstalled, readStarted, settingsDigest } from '../host/read/k3s-marks.ts'
 import { type ClusterTokens, readClusterTokens } from '../host/read/tokens.ts'
 import { unitIsUp } from '../host/read/unit-is-up.ts'
+import { settingsObstacle } from './pieces/settings-obstacle.ts'
 import { clearSources, keepSources, keptAt, sourcesOf } from './pieces/k3s-sources.ts'
 import { AsideSchema, asideFolder, putBack, setAside } from './pieces/set-aside.ts'
 import { blocked, type Check, type StepContext, type StepModule } from './step.ts'
@@ -40,6 +41,9 @@ const wanted = async (host: HostReader, context: Context): Promise<readonly Want
 
 const ADOPTED =
   '# What k3s ran with beside the spec when Drover took it over. This file is yours: k3s reads it after that of Drover.'
+
+const ADOPTED_FILE = absolutePath(K3S.adopted)
+const MARKS = [AT.installed, AT.started, AT.wasActive]
 
 const isThere = async (host: HostReader, file: WantedFile): Promise<boolean> =>
   (await host.files.text(absolutePath(file.path))) === file.text
@@ -74,7 +78,8 @@ const againstK3s = async (host: HostReader, context: Context): Promise<string | 
     return `${other} exists too, and isn't what runs: disable and delete it`
   if ((await host.files.sha256(AT.binary)) !== sha256)
     return `${K3S.binary} isn't the file that was there when the plan was made`
-  return role === 'agent' ? null : againstServer(host, context)
+  const obstacle = await settingsObstacle(host, context.params)
+  return obstacle ?? (role === 'agent' ? null : againstServer(host, context))
 }
 
 const check = async (host: HostReader, context: Context): Promise<Check> => {
@@ -93,7 +98,7 @@ const check = async (host: HostReader, context: Context): Promise<Check> => {
 const pathsOf = async (host: HostReader, context: Context): Promise<readonly AbsolutePath[]> => {
   const files = (await wanted(host, context)).map(({ path }) => absolutePath(path))
   const sources = await sourcesOf(host, context.params.role)
-  return [...new Set([...files, ...sources, ...sources.map(keptAt), AT.installed, AT.started, AT.wasActive])]
+  return [...new Set([...files, ...sources, ...sources.map(keptAt), ADOPTED_FILE, ...MARKS])]
 }
 
 /** The binary is known as it was found: later ones take its place as they do that of one from Drover. */
@@ -135,13 +140,15 @@ const noteStart = async (host: HostWriter, { order, params }: Context): Promise<
  */
 const apply = async (host: HostWriter, context: Context): Promise<{ changed: string[] }> => {
   const files = await missing(host, context)
-  const { role } = context.params
+  const { role, kept } = context.params
   await keepSources(host, role)
   if ((await readInstalled(host)) === null) await noteBinary(host, context)
   const claim = files.filter(({ path }) => path === AT.claim)
   for (const file of files.filter((one) => !claim.includes(one)))
     await host.files.write(absolutePath(file.path), file.text, file.mode)
   await clearSources(host, role)
+  // One from an earlier adoption would override the spec.
+  if (Object.keys(kept).length === 0) await host.files.remove(ADOPTED_FILE)
   await host.units.reload()
   await noteStart(host, context)
   for (const file of claim) await host.files.write(absolutePath(file.path), file.text, file.mode)

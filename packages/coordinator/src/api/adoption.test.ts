@@ -1,7 +1,8 @@
-import type { ExistingK3s } from '@drover/protocol'
+import { Capability, type ExistingK3s } from '@drover/protocol'
 import { call, type TestAnswer } from '@drover/test/kit/coordinator/call.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { beforeEach, describe, expect, it } from 'vitest'
+import { commit } from '../commit.ts'
 import { writeArtifact } from '../store/artifacts.ts'
 
 const SHA = 'a'.repeat(64)
@@ -96,6 +97,20 @@ describe('a k3s that is not from Drover', () => {
     await world.until('done')
     expect(world.ledger().slice(2)).toEqual(['node-1 k3s.release'])
     expect(world.coordinator.context.world.clusters.size).toBe(0)
+  })
+
+  it('is not adopted through a Drover agent that misreads its settings', async () => {
+    await report(0, EXISTING)
+    const { json } = await specOf('node-1')
+    const { context } = world.coordinator
+    const host = context.world.hosts.get(world.site.hosts[0].id)
+    if (host === undefined) throw new Error('the host is not there')
+    await commit(context, { hosts: [{ ...host, capability: Capability.adoption }] })
+    expect((await specOf('node-1')).text).toContain('the Drover agent on node-1 is too old')
+    const plan = await planOf(json['spec'])
+    expect(plan.text).toContain('finding.agent-too-old')
+    expect((await world.approve(plan)).status).toBeGreaterThanOrEqual(400)
+    expect(world.ledger()).toEqual([])
   })
 
   it('is in the way of a plan that does not take it over', async () => {

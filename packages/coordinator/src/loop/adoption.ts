@@ -1,4 +1,4 @@
-import { DroverError, type HostId } from '@drover/protocol'
+import { Capability, DroverError, type HostId } from '@drover/protocol'
 import type { Context } from '../context.ts'
 import type { FoundHost } from '../core/adoption/found-host.ts'
 import { writeSpec } from '../core/adoption/write-spec.ts'
@@ -18,6 +18,11 @@ const freeHost = (world: World, name: string): HostRow => {
       world.clusters.has(cluster)
         ? `${name} is in cluster ${cluster} already: if that was only half taken over, apply its spec to go on`
         : `${name} is in cluster ${cluster}, which Drover set up but this coordinator's database doesn't have: apply its spec with drover apply, and it keeps its data and tokens`,
+    )
+  if (host.capability < Capability.exactAdoption)
+    throw new DroverError(
+      'k3s.adopt',
+      `the Drover agent on ${name} is too old to read the settings of k3s correctly: run drover install-line, then run the command that it prints on ${name}`,
     )
   return host
 }

@@ -12,6 +12,22 @@ export const configFact = defineFact({
       .strictObject({
         text: z.string().max(32_768),
         overridden: z.record(z.string(), z.string()),
+        serviceOverrides: z
+          .record(z.string(), z.string())
+          .optional()
+          .describe(
+            'what in the service of k3s overrides the drop-in, to the file that sets it; absent: nothing',
+          ),
+        repairable: z
+          .array(z.string())
+          .readonly()
+          .optional()
+          .describe('damaged keys of 60-adopted.yaml that can be restored from before-drover; absent: none'),
+        damaged: z
+          .array(z.string())
+          .readonly()
+          .optional()
+          .describe('damaged keys that need a person; absent: none'),
         held: HeldSchema.optional().describe(
           'which tokens and keys it has; absent: its Drover agent is too old to tell',
         ),

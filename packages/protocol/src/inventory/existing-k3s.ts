@@ -18,6 +18,8 @@ export const ExistingK3sSchema = z.strictObject({
   ca: Sha256Schema.describe("the fingerprint of the root of its cluster's CA"),
   node: name.describe('the name of its Node'),
   ip: z.string().max(64).describe('the internal address of its Node'),
+  secondIp: z.string().max(64).optional().describe('the internal address of the other family, if it has one'),
+  dualStack: z.boolean().optional().describe('whether its pods have both families; absent: unknown'),
   flags: z
     .record(z.string().max(64), z.array(z.string().max(512)).max(64))
     .describe('what it was started with, by flag: from its command, its environment and its config files'),
@@ -31,6 +33,17 @@ export const ExistingK3sSchema = z.strictObject({
     .max(64)
     .optional()
     .describe('settings of its config files that it does not run with; absent: none'),
+  serviceLosses: z
+    .array(z.string().max(64))
+    .max(64)
+    .optional()
+    .describe("directives and variables of its service that Drover's unit doesn't have; absent: none"),
+  serviceOverrides: z
+    .record(z.string(), z.string())
+    .optional()
+    .describe(
+      "what in its service would override Drover's config file, to the file that sets it; absent: nothing",
+    ),
   exposed: z
     .array(z.string().max(200))
     .max(8)

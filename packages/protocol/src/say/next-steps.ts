@@ -2,6 +2,7 @@ import type { Said, SaidCode } from '../said.ts'
 import { fill } from './render.ts'
 import { rangesToSet } from '../net/usual-ranges.ts'
 import { BACKUP_FIXES } from './backup-sentences.ts'
+import { ADOPTION_FIXES } from './adoption-sentences.ts'
 import { CHECK_FIXES } from './check-sentences.ts'
 import { COMPATIBILITY_FIXES } from './compatibility-sentences.ts'
 import { NETWORK_FIXES } from './network-sentences.ts'
@@ -14,6 +15,7 @@ const FAULT = 'nothing is sent; this is a bug in Drover, so please report it wit
 /** What a person can do about each finding; the arguments are those of the finding. */
 export const NEXT_STEPS: Readonly<Record<FindingCode, string>> = {
   ...BACKUP_FIXES,
+  ...ADOPTION_FIXES,
   ...CHECK_FIXES,
   ...COMPATIBILITY_FIXES,
   ...NETWORK_FIXES,
@@ -58,7 +60,7 @@ export const NEXT_STEPS: Readonly<Record<FindingCode, string>> = {
   'finding.adopt.unlike':
     'give all servers the same, restart k3s on them one at a time, then run drover adopt again',
   'finding.adopt.exposed':
-    'when the cluster is taken over, replace it with drover rotate server-token {cluster}',
+    'when the cluster is taken over, replace both tokens, because the agent token may be the same: drover rotate server-token {cluster}, then drover rotate agent-token {cluster}',
   'finding.adopt.left-out':
     'add them with drover install-line, and name them in drover adopt --from too; of machines that are gone, delete the Node: kubectl delete node NAME',
   'finding.immutable': 'put the old value back, or delete the cluster and create it again',

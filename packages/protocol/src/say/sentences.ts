@@ -1,5 +1,6 @@
 import { ADDON_SENTENCES } from './addon-sentences.ts'
 import { BACKUP_SENTENCES } from './backup-sentences.ts'
+import { ADOPTION_SENTENCES } from './adoption-sentences.ts'
 import { CHECK_SENTENCES } from './check-sentences.ts'
 import { CHOICE_SENTENCES } from './choice-sentences.ts'
 import { COMPATIBILITY_SENTENCES } from './compatibility-sentences.ts'
@@ -25,6 +26,7 @@ export const SENTENCES = {
   ...VIP_SENTENCES,
   ...ADDON_SENTENCES,
   ...BACKUP_SENTENCES,
+  ...ADOPTION_SENTENCES,
   ...NETWORK_SENTENCES,
   ...NODE_SENTENCES,
   ...PORT_SENTENCES,

@@ -11,6 +11,7 @@ import { firewallStage } from './firewall-stage.ts'
 import { k3sAdopt } from './k3s-adopt.ts'
 import { k3sConfig } from './k3s-config.ts'
 import { k3sRelease } from './k3s-release.ts'
+import { k3sRepairSettings } from './k3s-repair-settings.ts'
 import { k3sRestore } from './k3s-restore.ts'
 import { k3sSetAside } from './k3s-set-aside.ts'
 import { k3sRotate } from './k3s-rotate.ts'
@@ -55,6 +56,7 @@ export const STEPS = {
   'kubeconfig.read': kubeconfigRead,
   'k3s.uninstall': k3sUninstall,
   'k3s.release': k3sRelease,
+  'k3s.repair-settings': k3sRepairSettings,
   'snapshot.take': snapshotTake,
   'snapshot.copy': snapshotCopy,
   'snapshot.delete': snapshotDelete,

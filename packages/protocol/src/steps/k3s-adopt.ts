@@ -1,6 +1,7 @@
 import * as z from 'zod'
 import { ClaimSchema } from '../claim.ts'
 import { ClusterNameSchema, HostIdSchema, Sha256Schema } from '../ids.ts'
+import { ExistingK3sSchema } from '../inventory/existing-k3s.ts'
 import { K3sConfigSchema, renderConfig } from '../k3s/config.ts'
 import { DROVER, K3S, uninstallOf, unitFileOf } from '../k3s/paths.ts'
 import { K3sVersionSchema } from '../k3s/version.ts'
@@ -18,6 +19,9 @@ export const k3sAdopt = defineStep({
       claim: ClaimSchema,
       config: K3sConfigSchema.describe('what the spec gives the host'),
       kept: K3sConfigSchema.describe("what k3s runs with beside that, in a file of the host's own"),
+      running: ExistingK3sSchema.shape.flags
+        .optional()
+        .describe('the settings that the plan compared; the step stops if k3s runs with others'),
       version: K3sVersionSchema,
       sha256: Sha256Schema.describe('of the binary that is there'),
       datastore: z.enum(['sqlite', 'etcd']).describe('of the cluster'),

@@ -17,7 +17,9 @@ const BASE: StepCapability = { min: Capability.base }
 export const STEP_CAPABILITIES: Readonly<Record<StepKind, StepCapability>> = {
   'binary.install': BASE,
   'sysctl.set': BASE,
-  'k3s.adopt': { min: Capability.adoption },
+  // Every plan sets `running`, so agents that misread the settings of k3s adopt nothing.
+  'k3s.adopt': { min: Capability.adoption, required: { running: Capability.exactAdoption } },
+  'k3s.repair-settings': { min: Capability.exactAdoption },
   'k3s.config': { ...BASE, optional: { held: Capability.rotation, ca: Capability.caPinning } },
   'route.keep': BASE,
   'k3s.start': {

@@ -8,6 +8,10 @@ describe('the environment file of a k3s that is taken over', () => {
     expect(withoutSettings(text)).toBe("HTTP_PROXY='http://p:3128'\n")
   })
 
+  it('keeps a K3S_ variable that no flag stands for', () => {
+    expect(withoutSettings("K3S_DEBUG=true\nK3S_FUTURE='1'\n")).toBe("K3S_FUTURE='1'\n")
+  })
+
   it('is needed no more where only settings of k3s, or comments, were in it', () => {
     for (const text of ['', "K3S_TOKEN='secret'\n", "# mine\nexport K3S_URL='https://a:6443'\n"])
       expect(withoutSettings(text)).toBeNull()

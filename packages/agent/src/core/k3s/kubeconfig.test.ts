@@ -28,6 +28,14 @@ describe('parseKubeconfig', () => {
     expect(parseKubeconfig(TEXT.replace('kind: Config\n', 'kind: Config\npreferences: {}\n'))).not.toBeNull()
   })
 
+  it.each(['0.0.0.0', '10.0.0.11', '[::]'])('accepts the bind-address %s and does not pass it on', (host) => {
+    expect(parseKubeconfig(TEXT.replace('127.0.0.1', host))).toEqual({
+      ca: 'Y2E=',
+      cert: 'Y2VydA==',
+      key: 'a2V5',
+    })
+  })
+
   it.each([
     [
       'an exec plug-in',
@@ -40,7 +48,7 @@ describe('parseKubeconfig', () => {
       'insecure-skip-tls-verify',
       TEXT.replace('    server:', '    insecure-skip-tls-verify: true\n    server:'),
     ],
-    ['a server on another host', TEXT.replace('127.0.0.1', '10.6.6.6')],
+    ['a server with a path', TEXT.replace(':6443', ':6443/x')],
     ['plain http', TEXT.replace('https:', 'http:')],
     ['a key file instead of the key', TEXT.replace('client-key-data: a2V5', 'client-key: /etc/shadow')],
     ['a second document', `${TEXT}---\n${TEXT}`],

@@ -2,7 +2,7 @@ const B64 = '([A-Za-z0-9+/]+=*)'
 
 /**
  * k3s.yaml as k3s writes it, line by line; anything else in it (credential plug-ins, insecure flags, more
- * users) is refused.
+ * users) is refused. The server may be any host, because `bind-address` sets it and it is never passed on.
  */
 const SHAPE = new RegExp(
   [
@@ -10,7 +10,7 @@ const SHAPE = new RegExp(
     'clusters:',
     '- cluster:',
     `    certificate-authority-data: ${B64}`,
-    '    server: (https://(?:127\\.0\\.0\\.1|\\[::1\\]):\\d{1,5})',
+    '    server: (https://(?:[\\w.-]+|\\[[\\da-fA-F:.]+\\]):\\d{1,5})',
     '  name: default',
     'contexts:',
     '- context:',

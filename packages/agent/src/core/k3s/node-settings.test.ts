@@ -40,6 +40,44 @@ describe('what k3s notes at its own Node', () => {
     })
   })
 
+  it.each<[string, readonly string[], Readonly<Record<string, readonly string[]>>]>([
+    ['a value with dashes', ['--kubelet-arg', '--max-pods=77'], { 'kubelet-arg': ['max-pods=77'] }],
+    [
+      'a value that was cut in two',
+      ['--kubelet-arg', '--max-pods', '77'],
+      { 'kubelet-arg': ['max-pods=77'] },
+    ],
+    ['a value that is a dash', ['--etcd-arg', '--log-outputs', '-'], { 'etcd-arg': ['log-outputs=-'] }],
+    ['a bare argument', ['--etcd-arg', '--debug', '--docker'], { 'etcd-arg': ['debug'], docker: ['true'] }],
+    ['a switch with a value', ['--debug', '0', '--selinux', 'T'], { debug: ['false'], selinux: ['true'] }],
+    ['a repeated value', ['--node-name', 'a', '--node-name', 'b'], { 'node-name': ['b'] }],
+    ['a stray word', ['--disable', 'traefik', 'servicelb', '--docker'], { disable: ['traefik'] }],
+    ['an empty value', ['--tls-san', '', '--log', 'a', '--log', ''], {}],
+    ['a misspelled key', ['--tls_san', 'a', '--docker'], { docker: ['true'] }],
+    ['flags of a newer k3s', ['--new', '--newer', 'a'], { new: ['true'], newer: ['a'] }],
+    ['a flag without its value', ['--docker', '--log'], { docker: ['true'] }],
+    ['a secret that k3s shows', ['-t=secret'], { token: ['********'] }],
+  ])('reads %s as k3s does', (_what, args, flags) => {
+    expect(parseNodeSettings(node(['server', ...args]))?.flags).toEqual(flags)
+  })
+
+  it('leaves out the end of the command that k3s ignores', () => {
+    const args = ['server', '--debug', 'true', '--disable', 'traefik', '--token', '********']
+    const read = parseNodeSettings(node(args), ['true', '--disable=traefik', '--token=x'])
+    expect(read?.flags).toEqual({ debug: ['true'] })
+  })
+
+  it('does not give an agent the variables that only servers read', () => {
+    expect(parseNodeSettings(node(['agent'], { K3S_KUBECONFIG_MODE: '644' }))?.flags).toEqual({})
+  })
+
+  it('has the second address and the pod ranges of a dual-stack Node', () => {
+    const dual = node(['agent'])
+      .replace('"10.0.0.11"}', '"10.0.0.11"},{"type":"InternalIP","address":"fd00::11"}')
+      .replace('"status"', '"spec":{"podCIDRs":["10.42.0.0/24","fd42::/64"]},"status"')
+    expect(parseNodeSettings(dual)).toMatchObject({ ip: '10.0.0.11', secondIp: 'fd00::11', dualStack: true })
+  })
+
   it('is nothing where the Node is none of k3s', () => {
     for (const text of [
       '',

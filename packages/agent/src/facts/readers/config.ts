@@ -1,20 +1,37 @@
-import { K3S } from '@drover/protocol'
+import { K3S, type Role, type ToldFacts } from '@drover/protocol'
 import { overriddenKeys, type DropIn } from '../../core/k3s/overridden-keys.ts'
+import { serviceOverrides } from '../../core/k3s/settings/service-changes.ts'
+import { isConfigDropIn, readService } from '../../core/k3s/settings/startup.ts'
+import type { HostReader } from '../../host/host.ts'
 import { AT, readHeld } from '../../host/read/k3s-marks.ts'
-import { absolutePath, below } from '../../host/path.ts'
+import { fileSourceOf, readDamage } from '../../host/read/k3s-settings.ts'
+import { readRole } from './k3s.ts'
 import type { FactReader } from './reader.ts'
 
-/** Our drop-in, what the drop-ins that sort behind it take over, and which tokens and keys go with it. */
+type Faults = Pick<NonNullable<ToldFacts['config']>, 'serviceOverrides' | 'repairable' | 'damaged'>
+
+const readFaults = async (host: HostReader, role: Role): Promise<Faults> => {
+  const overrides = serviceOverrides(await readService(fileSourceOf(host), role))
+  const { fixes, manual } = await readDamage(host, role)
+  const repairable = Object.keys(fixes).toSorted()
+  return {
+    ...(Object.keys(overrides).length === 0 ? {} : { serviceOverrides: overrides }),
+    ...(repairable.length === 0 ? {} : { repairable }),
+    ...(manual.length === 0 ? {} : { damaged: manual }),
+  }
+}
+
+/** Drover's drop-in, what overrides it, damage in the adopted settings, and the tokens and keys beside it. */
 export const readConfig: FactReader<'config'> = async (host) => {
   const text = await host.files.text(AT.dropIn)
   if (text === null) return null
-  const folder = absolutePath(K3S.dropIns)
+  const files = fileSourceOf(host)
   const ours = { name: K3S.dropIn.slice(K3S.dropIns.length + 1), text }
-  const names = (await host.files.list(folder)) ?? []
-  const later = names.filter((name) => name > ours.name && /\.ya?ml$/.test(name))
+  const later = (await files.list(K3S.dropIns)).filter((name) => name > ours.name && isConfigDropIn(name))
   const others: readonly DropIn[] = await Promise.all(
-    later.map(async (name) => ({ name, text: (await host.files.text(below(folder, name))) ?? '' })),
+    later.map(async (name) => ({ name, text: await files.text(`${K3S.dropIns}/${name}`) })),
   )
-  const { held } = await readHeld(host)
-  return { text: text.slice(0, 32_768), overridden: overriddenKeys(ours, others), held }
+  const [{ held }, role] = await Promise.all([readHeld(host), readRole(host)])
+  const faults = role === null ? {} : await readFaults(host, role)
+  return { text: text.slice(0, 32_768), overridden: overriddenKeys(ours, others), held, ...faults }
 }

@@ -1,5 +1,6 @@
 import { K3S, type Role, unitFileOf } from '@drover/protocol'
 import { withoutSettings } from '../../core/k3s/adopted-env.ts'
+import { isConfigDropIn } from '../../core/k3s/settings/startup.ts'
 import { unitIsOurs } from '../../core/k3s/unit.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { type AbsolutePath, absolutePath, below } from '../../host/path.ts'
@@ -10,7 +11,7 @@ const DROP_INS = absolutePath(K3S.dropIns)
 const OURS: readonly string[] = [K3S.dropIn, K3S.adopted]
 
 const configFiles = async (host: HostReader): Promise<readonly AbsolutePath[]> => {
-  const names = ((await host.files.list(DROP_INS)) ?? []).filter((name) => /\.ya?ml$/.test(name))
+  const names = ((await host.files.list(DROP_INS)) ?? []).filter(isConfigDropIn)
   return [absolutePath(K3S.configFile), ...names.map((name) => below(DROP_INS, name))].filter(
     (path) => !OURS.includes(path),
   )

@@ -1,5 +1,7 @@
+import type { ExistingK3s, K3sConfig } from '@drover/protocol'
+import { existingAgent, existingServer } from '@drover/test/kit/builders/existing-k3s.ts'
 import { describe, expect, it } from 'vitest'
-import { compareSettings, type Compared } from './running-settings.ts'
+import { compareSettings, type Differences } from './running-settings.ts'
 
 const OURS = {
   'node-name': 'one',
@@ -13,32 +15,47 @@ const OURS = {
   'service-cidr': '10.43.0.0/16',
   'write-kubeconfig-mode': '0600',
 }
+const SAME = { kept: {}, listed: [], conflicts: [], unwritable: [], lacksSecondAddress: false }
+const URLS = ['https://10.0.0.11:6443', 'https://10.0.0.13:6443']
+const SERVER = { existing: existingServer, wanted: OURS, defaultInterface: 'eth0', serverUrls: URLS }
+
 const compare = (
-  flags: Compared['flags'],
-  wanted: Compared['wanted'] = {},
+  flags: ExistingK3s['flags'],
+  wanted: K3sConfig = {},
   defaultInterface: string | null = 'eth0',
-): ReturnType<typeof compareSettings> =>
-  compareSettings({ flags, wanted: { ...OURS, ...wanted }, defaultInterface })
+): Differences =>
+  compareSettings({
+    ...SERVER,
+    existing: { ...existingServer, flags },
+    wanted: { ...OURS, ...wanted },
+    defaultInterface,
+  })
+
+const compareAgent = (about: Partial<ExistingK3s>): Differences =>
+  compareSettings({
+    ...SERVER,
+    existing: { ...existingAgent, ...about },
+    wanted: {
+      'node-name': 'two',
+      'node-ip': '10.0.0.12',
+      'flannel-iface': 'eth0',
+      server: 'https://10.0.0.11:6443',
+    },
+  })
 
 describe('what runs, held against the spec', () => {
   it('differs in nothing where k3s was installed without any flag', () => {
-    expect(compare({})).toEqual({ kept: {}, changes: [] })
+    expect(compare({})).toEqual(SAME)
   })
 
   it('has its tokens, its way to the cluster and its snapshots by other means', () => {
-    const flags = { token: ['********'], server: ['https://a:6443'], 'cluster-init': ['true'] }
-    expect(compare({ ...flags, 'etcd-s3': ['true'], 'etcd-snapshot-retention': ['5'] })).toEqual({
-      kept: {},
-      changes: [],
-    })
+    const flags = { token: ['********'], 'cluster-init': ['true'] }
+    expect(compare({ ...flags, 'etcd-s3': ['true'], 'etcd-snapshot-retention': ['5'] })).toEqual(SAME)
   })
 
   it('is the same in another form', () => {
     const flags = { disable: ['b', 'a'], 'node-taint': ['own:NoSchedule'], debug: ['false'], v: ['2'] }
-    expect(compare(flags, { disable: ['a', 'b'], 'node-taint': ['own=:NoSchedule'], v: 2 })).toEqual({
-      kept: {},
-      changes: [],
-    })
+    expect(compare(flags, { disable: ['a', 'b'], 'node-taint': ['own=:NoSchedule'], v: 2 })).toEqual(SAME)
   })
 
   it('keeps what the spec does not say, as it is', () => {
@@ -49,13 +66,13 @@ describe('what runs, held against the spec', () => {
       'node-ip': ['10.0.0.11', 'fd00::11'],
     }
     expect(compare(flags)).toEqual({
+      ...SAME,
       kept: {
         'write-kubeconfig-mode': '644',
         'tls-san': 'k3s.example.org',
         'kubelet-arg': ['a=1', 'b=2'],
         'node-ip': ['10.0.0.11', 'fd00::11'],
       },
-      changes: [],
     })
     expect(compare({ 'tls-san': ['10.0.0.11'] }).kept).toEqual({})
   })
@@ -67,16 +84,58 @@ describe('what runs, held against the spec', () => {
   })
 
   it('would change where the spec says something else, or something more', () => {
-    expect(compare({ disable: ['traefik'] }, { disable: ['servicelb'], debug: true }).changes).toEqual([
+    expect(compare({ disable: ['traefik'] }, { disable: ['servicelb'], debug: true }).conflicts).toEqual([
       'debug',
       'disable',
     ])
-    expect(compare({}, { 'cluster-cidr': '10.50.0.0/16' }).changes).toEqual(['cluster-cidr'])
-    expect(compare({ 'cluster-cidr': ['10.50.0.0/16'] }).changes).toEqual(['cluster-cidr'])
+    expect(compare({}, { 'cluster-cidr': '10.50.0.0/16' }).conflicts).toEqual(['cluster-cidr'])
+    expect(compare({ 'cluster-cidr': ['10.50.0.0/16'] }).conflicts).toEqual(['cluster-cidr'])
   })
 
-  it('keeps a second range for IPv6', () => {
+  it('keeps both ranges and both addresses of a dual-stack cluster without node-ip', () => {
     const flags = { 'cluster-cidr': ['10.42.0.0/16', 'fd42::/48'] }
-    expect(compare(flags)).toEqual({ kept: { 'cluster-cidr': ['10.42.0.0/16', 'fd42::/48'] }, changes: [] })
+    const existing = { ...existingServer, flags, secondIp: 'fd00::11' }
+    expect(compareSettings({ ...SERVER, existing })).toEqual({
+      ...SAME,
+      kept: { ...flags, 'node-ip': ['10.0.0.11', 'fd00::11'] },
+    })
+    expect(compareAgent({ secondIp: 'fd00::12', dualStack: true }).kept).toEqual({
+      'node-ip': ['10.0.0.12', 'fd00::12'],
+    })
+  })
+
+  it('keeps advertising the external address', () => {
+    const external = { 'node-external-ip': ['203.0.113.11'] }
+    const advertised = { 'advertise-address': '203.0.113.11' }
+    expect(compare(external, external)).toEqual({ ...SAME, kept: advertised })
+    expect(compare(external).kept).toEqual({ ...advertised, 'node-external-ip': '203.0.113.11' })
+  })
+
+  it("keeps an agent's load balancer, and lists a move from one server to another", () => {
+    const server = 'https://lb.example.org:6443'
+    expect(compareAgent({ flags: { server: [server] } })).toEqual({ ...SAME, kept: { server } })
+    expect(compareAgent({ flags: { server: ['https://10.0.0.13:6443'] } })).toEqual({
+      ...SAME,
+      listed: [{ flag: 'server', from: ['https://10.0.0.13:6443'], to: ['https://10.0.0.11:6443'] }],
+    })
+  })
+
+  it('drops with-node-id, because the name has the ID already', () => {
+    expect(compare({ 'with-node-id': ['true'], 'node-name': ['o'] })).toEqual(SAME)
+  })
+
+  it('keeps a switch that is on by default and was turned off', () => {
+    expect(compare({ 'tls-san-security': ['false'] }).kept).toEqual({ 'tls-san-security': 'false' })
+  })
+
+  it("accepts a spec that spells out k3s's defaults", () => {
+    expect(compare({}, { 'flannel-backend': 'vxlan', debug: false })).toEqual(SAME)
+  })
+
+  it('refuses another etcd quota, and another order of arguments with the same name', () => {
+    expect(compare({}, { 'etcd-arg': ['quota-backend-bytes=1'] }).conflicts).toEqual(['etcd-arg'])
+    const running = { 'kubelet-arg': ['v=1', 'a=1', 'v=2'] }
+    expect(compare(running, { 'kubelet-arg': ['a=1', 'v=1', 'v=2'] })).toEqual(SAME)
+    expect(compare(running, { 'kubelet-arg': ['a=1', 'v=2', 'v=1'] }).conflicts).toEqual(['kubelet-arg'])
   })
 })

@@ -1,112 +1,140 @@
-import type { ConfigValue, ExistingK3s, K3sConfig } from '@drover/protocol'
+import { type ConfigValue, ConfigValueSchema, type ExistingK3s, type K3sConfig } from '@drover/protocol'
+import {
+  addressesOf,
+  effectiveSettings,
+  type Flags,
+  flagsOf,
+  type HostDefaults,
+} from './effective-settings.ts'
 
-/** What k3s was started with, by flag. */
-export type Flags = ExistingK3s['flags']
+/*
+ * Adoption must not change how k3s runs. Drover's drop-in comes from the spec, and 60-adopted.yaml, which
+ * overrides it, keeps what the spec doesn't reproduce. The effective settings of the two files together are
+ * then compared with the running ones, and whatever still differs is reported.
+ */
+
+/** One host's k3s, and the drop-in that the spec gives it. */
+export type Compared = {
+  readonly existing: ExistingK3s
+  readonly wanted: K3sConfig
+  /** The interface of the default route, which flannel uses unless a flag names another. */
+  readonly defaultInterface: string | null
+  /** The API URLs of the cluster's servers at their node addresses. */
+  readonly serverUrls: readonly string[]
+}
+
+/** A setting that is different at the next start. An empty list means that it isn't set. */
+export type Change = {
+  readonly flag: string
+  readonly from: readonly string[]
+  readonly to: readonly string[]
+}
+
+/** The result of the comparison. */
+export type Differences = {
+  /** The content of 60-adopted.yaml. */
+  readonly kept: K3sConfig
+  /** Changes that k3s keeps working with; they are listed for approval. */
+  readonly listed: readonly Change[]
+  /** Settings that the spec would change; they stop the adoption. */
+  readonly conflicts: readonly string[]
+  /** Settings whose values a config file of Drover's can't hold; they stop it too. */
+  readonly unwritable: readonly string[]
+  /** A dual-stack host would start with one address, and exit. */
+  readonly lacksSecondAddress: boolean
+}
 
 /**
- * What Drover says to each host in its own way: tokens, how a server finds its cluster, and k3s's own
- * snapshots, which Drover's schedules take the place of.
+ * Flags that aren't compared as values. The step moves the tokens and the files, `cluster-init` has no effect
+ * once there is data, the node name has its ID already, and snapshots have a comparison of their own.
  */
-const OWN =
-  /^(?:config|token|token-file|agent-token|agent-token-file|server|cluster-init|etcd-disable-snapshots|etcd-snapshot-.+|etcd-s3(?:-.+)?)$/
+const REPLACED =
+  /^(?:config|(?:agent-)?token(?:-file)?|cluster-init|with-node-id|etcd-disable-snapshots|etcd-snapshot-.+|etcd-s3(?:-.+)?)$/
 
-/** What Drover gives each host without being asked; it says what k3s would choose by itself. */
-const ALWAYS: readonly string[] = [
+/** Flags that Drover sets without the spec asking for a value, so the running value takes precedence. */
+const GENERATED: readonly string[] = [
   'advertise-address',
   'etcd-arg',
   'flannel-iface',
   'node-ip',
-  'node-name',
+  'server',
   'tls-san',
   'write-kubeconfig-mode',
 ]
-/** k3s's own values of what Drover always writes down. */
-const DEFAULTS: Readonly<Record<string, string>> = {
-  'cluster-cidr': '10.42.0.0/16',
-  'service-cidr': '10.43.0.0/16',
+
+const comparable = (flags: Flags): Flags =>
+  Object.fromEntries(Object.entries(flags).filter(([flag]) => !REPLACED.test(flag)))
+
+const changesBetween = (now: Flags, next: Flags): readonly Change[] =>
+  Object.keys({ ...now, ...next })
+    .toSorted()
+    .map((flag) => ({ flag, from: now[flag] ?? [], to: next[flag] ?? [] }))
+    .filter(({ from, to }) => from.join('\n') !== to.join('\n'))
+
+/** Undefined for a k3s agent whose Node has no pod range: only servers have the flag. */
+const isDualStack = ({ dualStack, role, flags }: ExistingK3s): boolean | undefined =>
+  role === 'server' ? (flags['cluster-cidr']?.length ?? 1) > 1 : dualStack
+
+const isHarmless = (
+  { flag, from, to }: Change,
+  { existing, serverUrls, defaultInterface }: Compared,
+): boolean => {
+  const isDerived = existing.flags[flag] === undefined
+  if (flag === 'tls-san') return from.every((name) => to.includes(name))
+  // Servers reach each other at their node addresses anyway, and a restore has to be able to change this.
+  if (flag === 'server') return existing.role === 'server' || serverUrls.includes(from.join())
+  if (flag === 'flannel-iface') return isDerived && defaultInterface === null
+  // A single-stack cluster doesn't use the second address, and one from SLAAC may not last.
+  return flag === 'node-ip' && isDerived && isDualStack(existing) === false && to.join() === existing.ip
 }
 
-/** True for what Drover takes over by other means than this setting. */
-export const isOwnWay = (flag: string): boolean => OWN.test(flag)
-
-/** `key:Effect` and `key=:Effect` are the same taint, and a mode may begin with a zero. */
-const plain = (flag: string, value: string): string => {
-  if (flag === 'node-taint') return value.replace(/^([^=:]+):/, '$1=:')
-  return flag === 'write-kubeconfig-mode' ? value.replace(/^0+/, '') : value
+/** The values that keep a setting as it runs; undefined where the spec asks for something else. */
+const valuesToKeep = (
+  { flag, from, to }: Change,
+  { existing, wanted }: Compared,
+): readonly string[] | undefined => {
+  const given = existing.flags[flag]
+  if (wanted[flag] === undefined) return given
+  // A spec names only the first of two ranges.
+  if (flag.endsWith('-cidr')) return from[0] === to.join() ? given : undefined
+  if (!GENERATED.includes(flag)) return undefined
+  return given ?? (flag === 'etcd-arg' || from.length === 0 ? undefined : from)
 }
 
-const wordsOf = (flag: string, value: ConfigValue): readonly string[] =>
-  [value].flat().map((word) => plain(flag, String(word)))
+const asValue = (values: readonly string[]): ConfigValue =>
+  values.length === 1 ? values.join() : [...values]
 
-const isSame = (a: readonly string[], b: readonly string[]): boolean =>
-  a.length === b.length && a.toSorted().every((word, at) => word === b.toSorted()[at])
+const isWritable = (values: readonly string[]): boolean =>
+  !values.includes('********') && ConfigValueSchema.safeParse(asValue(values)).success
 
-/** What is compared: how k3s runs, and the settings that the spec gives the host. */
-export type Compared = {
-  readonly flags: Flags
-  readonly wanted: K3sConfig
-  /** By which interface the default route leaves; k3s takes it for its pods' network where nothing is said. */
-  readonly defaultInterface: string | null
-}
-
-/**
- * `kept`: what runs and the spec doesn't say, so that it has to stay beside it; `changes`: what the spec says
- * otherwise than it runs, so that it would take a restart.
- */
-export type Differences = { readonly kept: K3sConfig; readonly changes: readonly string[] }
-
-const flannelOf = ({ flags, wanted, defaultInterface }: Compared): K3sConfig =>
-  flags['flannel-iface'] === undefined &&
-  defaultInterface !== null &&
-  wanted['flannel-iface'] !== defaultInterface
-    ? { 'flannel-iface': defaultInterface }
-    : {}
-
-/** True where the spec's value holds all that runs: more names on a certificate harm nobody. */
-const covers = (flag: string, wanted: readonly string[], runs: readonly string[]): boolean =>
-  flag === 'tls-san' ? runs.every((name) => wanted.includes(name)) : isSame(wanted, runs)
-
-const asValue = (words: readonly string[]): ConfigValue => {
-  const [first = '', ...rest] = words
-  return rest.length === 0 ? first : [first, ...rest]
-}
-
-const rangeRuns = (flag: string, flags: Flags): string | undefined => flags[flag]?.[0] ?? DEFAULTS[flag]
-
-type Verdict = 'same' | 'kept' | 'changed'
-
-/** What becomes of a setting that k3s runs with. */
-const judge = (flag: string, runs: readonly string[], value: ConfigValue | undefined): Verdict => {
-  const isRange = DEFAULTS[flag] !== undefined
-  if (isOwnWay(flag) || (value === undefined && isSame(runs, ['false']))) return 'same'
-  if (value === undefined) return 'kept'
-  const words = runs.map((word) => plain(flag, word))
-  if (covers(flag, wordsOf(flag, value), words)) return 'same'
-  // Of two ranges the spec names the first, which is looked at below.
-  if (isRange) return runs.length > 1 ? 'kept' : 'same'
-  return ALWAYS.includes(flag) ? 'kept' : 'changed'
-}
-
-/** What the spec says beyond what runs: another range, or a setting that there is not. */
-const isNew = (flag: string, value: ConfigValue, flags: Flags): boolean =>
-  DEFAULTS[flag] === undefined ? isAdded(flag, flags) : rangeRuns(flag, flags) !== String([value].flat()[0])
-
-/** Holds what runs against what the spec says; nothing of it is changed by taking k3s over. */
+/** Decides what 60-adopted.yaml keeps, and compares k3s's next start with the settings that it runs with. */
 export const compareSettings = (compared: Compared): Differences => {
-  const { flags, wanted } = compared
-  const judged = Object.entries(flags).map(
-    ([flag, runs]) => ({ flag, runs, verdict: judge(flag, runs, wanted[flag]) }) as const,
+  const { existing, wanted, defaultInterface: iface } = compared
+  const host: HostDefaults = { role: existing.role, name: existing.node, ips: addressesOf(existing), iface }
+  // The Node's name is what `node-name` and `with-node-id` have resulted in, and has a finding of its own.
+  const settingsOf = (flags: Flags): Flags =>
+    effectiveSettings({ ...comparable(flags), 'node-name': [existing.node] }, host)
+  const running = settingsOf(existing.flags)
+  const outsideSpec = Object.entries(existing.flags).filter(([flag]) => wanted[flag] === undefined)
+  // With the flags outside the spec in place, since other values are derived from them.
+  const candidates = [
+    ...changesBetween(running, settingsOf(flagsOf(wanted))).filter(({ flag }) => wanted[flag] === undefined),
+    ...changesBetween(running, settingsOf({ ...Object.fromEntries(outsideSpec), ...flagsOf(wanted) })),
+  ].flatMap((change) => {
+    const values = isHarmless(change, compared) ? undefined : valuesToKeep(change, compared)
+    return values === undefined ? [] : [[change.flag, values] as const]
+  })
+  const unwritable = candidates.flatMap(([flag, values]) => (isWritable(values) ? [] : [flag]))
+  const kept: K3sConfig = Object.fromEntries(
+    candidates.flatMap(([flag, values]) => (unwritable.includes(flag) ? [] : [[flag, asValue(values)]])),
   )
-  const kept = judged.flatMap(({ flag, runs, verdict }) =>
-    verdict === 'kept' ? [[flag, asValue(runs)] as const] : [],
-  )
-  const changed = judged.flatMap(({ flag, verdict }) => (verdict === 'changed' ? [flag] : []))
-  const added = Object.entries(wanted).flatMap(([flag, value]) => (isNew(flag, value, flags) ? [flag] : []))
+  const next = settingsOf(flagsOf({ ...wanted, ...kept }))
+  const changes = changesBetween(running, next).filter(({ flag }) => !unwritable.includes(flag))
   return {
-    kept: { ...flannelOf(compared), ...Object.fromEntries(kept) },
-    changes: [...changed, ...added].toSorted(),
+    kept,
+    listed: changes.filter((change) => isHarmless(change, compared)),
+    conflicts: changes.flatMap((change) => (isHarmless(change, compared) ? [] : [change.flag])),
+    unwritable,
+    lacksSecondAddress: isDualStack(existing) === true && next['node-ip']?.length !== 2,
   }
 }
-
-const isAdded = (flag: string, flags: Flags): boolean =>
-  flags[flag] === undefined && !isOwnWay(flag) && !ALWAYS.includes(flag)

@@ -3,6 +3,7 @@ import { checkLabels } from '../spec/checks/labels.ts'
 import { checkOptions } from '../spec/checks/options.ts'
 import type { Option } from '../spec/option.ts'
 import { findOption, isFor } from '../spec/options.ts'
+import { canonical } from './effective-settings.ts'
 import type { FoundHost } from './found-host.ts'
 
 type Part = { readonly labels?: Record<string, string>; readonly taints?: readonly object[] }
@@ -24,12 +25,14 @@ const typed = ({ type }: Option, words: readonly string[]): ConfigValue => {
   return type === 'int' ? Number(word) : word
 }
 
+const textOf = (flag: string, words: readonly string[] | null): string | null =>
+  words === null ? null : canonical(flag, words).join('\n')
+
 /** The words of a flag where all of these hosts have the same; null where one differs, or there are none. */
 const commonOf = (hosts: readonly FoundHost[], flag: string): readonly string[] | null => {
   const [first, ...others] = hosts.map(({ existing }) => existing.flags[flag] ?? null)
   if (first === undefined || first === null) return null
-  const text = first.toSorted().join('\n')
-  return others.every((words) => words?.toSorted().join('\n') === text) ? first : null
+  return others.every((words) => textOf(flag, words) === textOf(flag, first)) ? first : null
 }
 
 const pairsOf = (words: readonly string[] | null): Part =>
@@ -60,15 +63,14 @@ type Groups = { readonly servers: readonly FoundHost[]; readonly agents: readonl
 type Field = 'options' | 'serverOptions' | 'agentOptions'
 type Entry = readonly [field: Field, flag: string, value: ConfigValue]
 
-const textOf = (words: readonly string[] | null): string | undefined => words?.toSorted().join('\n')
-
 /** Where in the spec an option goes; nowhere where hosts of one role differ. */
 const placeOption = ({ servers, agents }: Groups, flag: string, option: Option): readonly Entry[] => {
   const ofServers = isFor(option, 'server') ? commonOf(servers, flag) : null
   const ofAgents = isFor(option, 'agent') ? commonOf(agents, flag) : null
   const put = (field: Field, words: readonly string[] | null): readonly Entry[] =>
     words === null ? [] : [[field, flag, typed(option, words)]]
-  const isForAll = option.on !== 'both' || agents.length === 0 || textOf(ofServers) === textOf(ofAgents)
+  const isForAll =
+    option.on !== 'both' || agents.length === 0 || textOf(flag, ofServers) === textOf(flag, ofAgents)
   return isForAll
     ? put('options', ofServers ?? ofAgents)
     : [...put('serverOptions', ofServers), ...put('agentOptions', ofAgents)]

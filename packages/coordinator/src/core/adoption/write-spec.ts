@@ -1,7 +1,10 @@
-import { type ExistingK3s, mergeCidrs, parseAddress } from '@drover/protocol'
+import { type ExistingK3s, mergeCidrs } from '@drover/protocol'
 import { Document, isMap, isScalar, visit } from 'yaml'
+import { isUsableSan } from '../spec/checks/names.ts'
+import { defaultRanges } from './effective-settings.ts'
 import type { FoundHost } from './found-host.ts'
 import { sharedSettings } from './shared-settings.ts'
+import { snapshotFields } from './snapshot-settings.ts'
 
 /** What is known of the spec to write beside what runs. */
 export type SpecAbout = {
@@ -42,8 +45,10 @@ const networkOf = (hosts: readonly FoundHost[], first: ExistingK3s): Record<stri
     hosts.map(({ network }) => (network === null ? '' : (mergeCidrs([network])[0] ?? ''))),
   )
   const [node = '', ...others] = networks
+  // A spec's default ranges are IPv4.
+  const flags = { ...(first.ip.includes(':') ? defaultRanges(first.ip) : {}), ...first.flags }
   const ranges = Object.entries(RANGES).flatMap(([flag, field]) => {
-    const range = first.flags[flag]?.[0]
+    const range = flags[flag]?.[0]
     return range === undefined ? [] : [[field, range] as const]
   })
   return { ...(node === '' || others.length > 0 ? {} : { node }), ...Object.fromEntries(ranges) }
@@ -64,6 +69,7 @@ const COMMENTS: Readonly<Record<string, string>> = {
   'k3s.sha256': " the binary that runs isn't the release's, or there was nothing to compare it with",
   'network.node': ' the network that the Nodes have their addresses in; new hosts get theirs there',
   apiEndpoint: ' the agents find the servers by it; kubeconfigs get it too',
+  'snapshots.schedule': " k3s ran this in the host's time zone; Drover uses timeZone, by default UTC",
   'servers.accept': ' found so: an odd number of servers can lose as many, with one host less',
 }
 
@@ -112,6 +118,8 @@ export const writeSpec = (hosts: readonly FoundHost[], about: SpecAbout): string
       cluster: about.cluster,
       k3s: { version, ...hashesOf(hosts, about) },
       datastore: datastore === 'etcd' && servers.length === 1 ? 'etcd' : null,
+      snapshots:
+        servers.map(({ existing }) => snapshotFields(existing.flags)).find((one) => !isEmpty(one)) ?? null,
       servers: {
         names: servers.map(({ name }) => name),
         ...shared.servers,
@@ -120,7 +128,7 @@ export const writeSpec = (hosts: readonly FoundHost[], about: SpecAbout): string
       agents: agents.length === 0 ? null : { names: agents.map(({ name }) => name), ...shared.agents },
       network: networkOf(hosts, first.existing),
       apiEndpoint: endpoint,
-      tlsSans: [...sans].filter((name) => !isOwn(name) && parseAddress(name)?.value !== 0n).toSorted(),
+      tlsSans: [...sans].filter((name) => !isOwn(name) && isUsableSan(name)).toSorted(),
       options: shared.options,
       serverOptions: shared.serverOptions,
       agentOptions: shared.agentOptions,

@@ -48,7 +48,8 @@ function commandPairs(given: readonly string[], flags: FlagTable): Pair[] {
   return pairs
 }
 
-const secret = (name: string): boolean => /token$|secret|datastore-endpoint|vpn-auth$/.test(name)
+const secret = (name: string): boolean =>
+  /^(?:(?:agent-)?token|etcd-s3-(?:access|secret)-key|datastore-endpoint|vpn-auth)$/.test(name)
 
 /** What the caller has: the command's flags, its arguments, its environment and the config file to read. */
 export type Sources = {

@@ -1,4 +1,4 @@
-import { type ExistingK3s, type PlanInput, render } from '@drover/protocol'
+import { type ExistingK3s, nextStep, type PlanInput, render } from '@drover/protocol'
 import { existingAgent as agent, existingServer as server } from '@drover/test/kit/builders/existing-k3s.ts'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
@@ -50,6 +50,22 @@ describe('what speaks against taking over a k3s', () => {
       'note every user of one could read a token of cluster home, in /etc/systemd/system/k3s.service',
       { exposed: ['/etc/systemd/system/k3s.service'] },
     ],
+    [
+      "fatal k3s on one runs with values that Drover can't write to a config file: log",
+      { flags: { log: ['-'] } },
+    ],
+    [
+      'fatal on one, /etc/systemd/system/k3s.service.d/override.conf sets ExecStart for k3s, which overrides the spec',
+      { serviceOverrides: { ExecStart: '/etc/systemd/system/k3s.service.d/override.conf' } },
+    ],
+    [
+      "asks Drover's unit for k3s on one doesn't have these settings of the present one: $GOGC, After",
+      { serviceLosses: ['$GOGC', 'After'] },
+    ],
+    [
+      'note at the next start of k3s on one, node-ip changes from 10.0.0.11, fd00::11 to 10.0.0.11',
+      { secondIp: 'fd00::11' },
+    ],
   ])('%s', (wanted, about) => {
     expect(said(input({ ...server, ...about }, agent))).toEqual([wanted])
   })
@@ -61,6 +77,38 @@ describe('what speaks against taking over a k3s', () => {
     expect(fatal(input({ ...server, flags: { ...flags, 'data-dir': ['/srv'] } }, agent))).toEqual([
       "fatal k3s on one runs with settings that Drover can't manage: data-dir",
     ])
+  })
+
+  it.each(['vpn-auth', 'vpn-auth-file'])('refuses %s', (flag) => {
+    expect(said(input({ ...server, flags: { [flag]: ['x'] } }, agent))).toContain(
+      `fatal k3s on one runs with settings that Drover can't manage: ${flag}`,
+    )
+  })
+
+  it('refuses a dual-stack host whose second address is unknown', () => {
+    expect(said(input(server, { ...agent, dualStack: true }))).toEqual([
+      'fatal the cluster is dual-stack, but the Node of two shows only the address 10.0.0.12',
+    ])
+  })
+
+  it('names the end of uploads to S3, and the snapshot settings that the spec does not follow', () => {
+    const flags = { 'etcd-s3': ['true'], 'etcd-snapshot-retention': ['48'], 'etcd-snapshot-dir': ['/srv'] }
+    const plan = input({ ...server, datastore: 'etcd', flags }, agent)
+    expect(said(plan)).toEqual([
+      "asks one stops uploading etcd snapshots to S3 at the next start of k3s, because Drover's snapshots replace those of k3s",
+      "asks Drover's snapshots replace those of k3s on one, and don't follow these settings: etcd-snapshot-dir=/srv, etcd-snapshot-retention=48",
+      "note Drover's snapshots replace those of k3s on one: schedule 0 */6 * * * (UTC), keep 8",
+    ])
+    expect(said({ ...plan, spec: { ...plan.spec, snapshots: false } }).at(-1)).toMatch(
+      /^asks .* schedule none/,
+    )
+  })
+
+  it('advises rotating both tokens when one is exposed', () => {
+    const advice = findAdoption(input({ ...server, exposed: ['/etc/default/k3s'] }, agent)).map((found) =>
+      nextStep(found.said),
+    )
+    expect(advice.join()).toMatch(/drover rotate server-token home, then drover rotate agent-token home$/)
   })
 
   it('are servers that no other one could join', () => {

@@ -1,7 +1,7 @@
 import { type ExistingK3s, type Finding, type HostId, type PlanInput, type Said, say } from '@drover/protocol'
 import { existingOn, isAdopted, toAdopt } from '../servers/adopted.ts'
 import { type Member, membersOf, stayersOf } from '../servers/members.ts'
-import { differencesOn } from '../rules/adopt-existing.ts'
+import { findSettingChanges } from './adopted-settings.ts'
 import { finding } from './finding.ts'
 
 type Found = { readonly id: HostId; readonly name: string; readonly existing: ExistingK3s }
@@ -19,6 +19,7 @@ const UNFIT: readonly string[] = [
   'rootless',
   'supervisor-port',
   'vpn-auth',
+  'vpn-auth-file',
   'write-kubeconfig',
 ]
 /** They may be given, as long as they say what is so anyway. */
@@ -67,7 +68,6 @@ const listed = (words: readonly string[]): string => words.join(', ')
 const against = (input: PlanInput, member: Member, existing: ExistingK3s): readonly Said[] => {
   const { name: host, role } = member
   const want = input.spec.k3s.version
-  const { changes } = differencesOn(input, member, existing)
   const unfit = unfitIn(existing)
   const said: readonly (Said | null)[] = [
     existing.role === role ? null : say('finding.adopt.role', { host, role: existing.role }),
@@ -75,7 +75,6 @@ const against = (input: PlanInput, member: Member, existing: ExistingK3s): reado
     existing.datastore === 'external' ? say('finding.adopt.datastore', { host }) : null,
     existing.version === want ? null : say('finding.adopt.version', { host, have: existing.version, want }),
     unfit.length === 0 ? null : say('finding.adopt.unfit', { host, options: listed(unfit) }),
-    changes.length === 0 ? null : say('finding.adopt.changes', { host, options: listed(changes) }),
     ...existing.managers.map((what) => say('finding.adopt.manager', { host, what })),
   ]
   return said.filter((one) => one !== null)
@@ -85,18 +84,14 @@ const findHost = (input: PlanInput, member: Member): readonly Finding[] => {
   const existing = existingOn(member)
   const { id, name: host } = member
   if (existing === undefined) return [finding('fatal', say('finding.adopt.none', { host }), [id])]
-  const kept = Object.keys(differencesOn(input, member, existing).kept).toSorted()
-  const { pending = [], exposed = [] } = existing
-  const notes = [
-    ...(kept.length === 0 ? [] : [say('finding.adopt.kept', { host, options: listed(kept) })]),
-    ...(pending.length === 0 ? [] : [say('finding.adopt.pending', { host, options: listed(pending) })]),
-    ...(exposed.length === 0
-      ? []
-      : [say('finding.adopt.exposed', { host, files: listed(exposed), cluster: input.spec.cluster })]),
-  ]
+  const { exposed = [] } = existing
+  const files = listed(exposed)
   return [
     ...against(input, member, existing).map((said) => finding('fatal', said, [id])),
-    ...notes.map((said) => finding('note', said, [id])),
+    ...(existing.role === member.role ? findSettingChanges(input, member, existing) : []),
+    ...(exposed.length === 0
+      ? []
+      : [finding('note', say('finding.adopt.exposed', { host, files, cluster: input.spec.cluster }), [id])]),
   ]
 }
 

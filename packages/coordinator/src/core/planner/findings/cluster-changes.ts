@@ -12,12 +12,15 @@ const FIRST_START_ONLY: Readonly<Record<string, string>> = {
   'secrets-encryption': 'options.secrets-encryption',
 }
 
+/** The values of Drover's drop-in as they are written there; those of a list are joined by commas. */
 const settingsOf = (text: string): ReadonlyMap<string, string> =>
   new Map(
-    text.split('\n').flatMap((line) => {
-      const at = line.indexOf(': ')
-      return at > 0 ? [[line.slice(0, at), line.slice(at + 2)] as const] : []
-    }),
+    [...text.matchAll(/^([a-z][a-z0-9-]*):(.*(?:\n {2}- .*)*)/gm)].map(([, key, value]) => [
+      String(key),
+      String(value)
+        .replace(/^(?: |\n {2}- )/, '')
+        .replaceAll('\n  - ', ', '),
+    ]),
   )
 
 const backendOf = (settings: ReadonlyMap<string, string>): string =>

@@ -1,5 +1,6 @@
 import { type Finding, type PlanInput, say } from '@drover/protocol'
 import { finding } from './finding.ts'
+import { findHostSettings } from './host-settings.ts'
 import type { Member } from '../servers/members.ts'
 
 const otherOwner = (input: PlanInput, { own, cluster: given }: Member): string | null => {
@@ -29,5 +30,6 @@ export const findOwner = (input: PlanInput, member: Member): readonly Finding[] 
   return [
     ...against.flatMap((said) => (said === null ? [] : [finding('fatal', said, [id])])),
     ...overridden(member),
+    ...findHostSettings(input, member),
   ]
 }

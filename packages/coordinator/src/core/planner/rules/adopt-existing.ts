@@ -3,7 +3,8 @@ import { compareSettings, type Differences } from '../../adoption/running-settin
 import { makeAction } from '../actions/action.ts'
 import { hostConfig } from '../actions/host-config.ts'
 import { existingOn, toAdopt } from '../servers/adopted.ts'
-import type { Member } from '../servers/members.ts'
+import { apiUrl } from '../servers/api-url.ts'
+import { type Member, stayersOf } from '../servers/members.ts'
 import { waitCa } from '../waits/wait.ts'
 import { type HostDecision, perMember } from './per-member.ts'
 import { ruleResult } from './rule-result.ts'
@@ -12,12 +13,13 @@ import { ruleResult } from './rule-result.ts'
 export const differencesOn = (
   input: PlanInput,
   { id, measured }: Member,
-  { flags }: ExistingK3s,
+  existing: ExistingK3s,
 ): Differences =>
   compareSettings({
-    flags,
+    existing,
     wanted: hostConfig(input, id),
     defaultInterface: measured?.value.defaultInterface ?? null,
+    serverUrls: stayersOf(input, 'server').map((server) => apiUrl(input.settled.node[server.id]?.ip ?? '')),
   })
 
 const adopt = (input: PlanInput, member: Member, existing: ExistingK3s): Action => {
@@ -27,6 +29,7 @@ const adopt = (input: PlanInput, member: Member, existing: ExistingK3s): Action 
     claim: { cluster: input.spec.cluster, incarnation, seed },
     config: hostConfig(input, member.id),
     kept: differencesOn(input, member, existing).kept,
+    running: existing.flags,
     version: existing.version,
     sha256: existing.sha256,
     datastore: etcd === undefined ? ('sqlite' as const) : ('etcd' as const),

@@ -30,6 +30,9 @@ const reasonAgainst = (text: string): string | null => {
   return HOST_NAME.test(text) ? null : 'must be a hostname or an address'
 }
 
+/** True for a name or address that `tlsSans` accepts. */
+export const isUsableSan = (name: string): boolean => reasonAgainst(name.replace(/^\*\./, '')) === null
+
 const check = (path: Path, text: string): readonly Wrong[] => {
   const reason = reasonAgainst(text)
   return reason === null ? [] : [{ path, value: text, reason }]

@@ -1,0 +1,33 @@
+import { expect, it } from 'vitest'
+import { mergeConfigFiles, parseConfigFile } from './config-file.ts'
+
+it.each<[string, readonly string[] | null]>([
+  ['a: b # comment', ['b']],
+  ["a: 'it''s # here' # comment", ["it's # here"]],
+  ['a: "x\\"y"\r', ['x"y']],
+  ['a:', ['']],
+  ['a: [yes, Off, ~, 0644, "0644"]', ['true', 'false', '', '420', '0644']],
+  ['a: [\n  "x,y", # one\n  p q,\n]', ['x,y', 'p q']],
+  ['a: []', []],
+  ['a:\n- --x=1\n\n# comment\n- "y"', ['--x=1', 'y']],
+  ['a: >\n  folded', null],
+  ['a: *anchor', null],
+  ['a:\n  - x\n    y', null],
+  ['a:\n  b: c', null],
+  ['a: [x', null],
+  ['a: "\\x41"', null],
+])('reads %j as %j', (text, values) => {
+  expect(parseConfigFile(`---\n${text}\nnext: 1\n`).map((entry) => entry.values)).toEqual([values, ['1']])
+})
+
+it('lets a later key replace, and a key with + append', () => {
+  expect(mergeConfigFiles(['a: 1\nb: 1\nc: *x', 'a: 2\n"b+": [2]\nc+: 2\nd+: 2'])).toEqual({
+    flags: [
+      ['a', '2'],
+      ['b', '1'],
+      ['b', '2'],
+      ['d', '2'],
+    ],
+    unreadable: ['c'],
+  })
+})

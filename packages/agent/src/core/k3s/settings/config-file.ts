@@ -1,0 +1,89 @@
+import { yamlTopKeys } from '../../parse/yaml-keys.ts'
+import type { Flag } from './flags.ts'
+
+/** One top-level key of a k3s config file. */
+export type ConfigEntry = {
+  readonly key: string
+  /** Written `key+`: it adds to the values of earlier files. */
+  readonly appends: boolean
+  /** Null for YAML beyond scalars and lists of them, such as anchors and block scalars. */
+  readonly values: readonly string[] | null
+  /** The key's line and those up to the next key. */
+  readonly lines: readonly string[]
+}
+
+const QUOTED = String.raw`"(?:[^"\\]|\\.)*"|'(?:[^']|'')*'`
+const SCALAR = new RegExp(String.raw`^(${QUOTED})\s*(?:#.*)?$`)
+const FLOW_TOKEN = new RegExp(String.raw`${QUOTED}|#.*|[[\],]|[^\s[\],](?:[^\s[\],]|[ \t]+(?![\s#]))*`, 'g')
+
+const unquote = (text: string): string | null => {
+  if (text.startsWith("'")) return text.slice(1, -1).replaceAll("''", "'")
+  try {
+    return String(JSON.parse(text))
+  } catch {
+    return null
+  }
+}
+
+/** k3s reads YAML 1.1, where `yes` is true and `0644` is octal. */
+const plainValue = (text: string): string | null => {
+  if (/^[&*!|>{[@`"']|:\s/.test(text)) return null
+  if (/^(?:y|yes|on|true)$/i.test(text)) return 'true'
+  if (/^(?:n|no|off|false)$/i.test(text)) return 'false'
+  if (/^(?:~|null)$/i.test(text)) return ''
+  return /^0[0-7]+$/.test(text) ? String(Number.parseInt(text, 8)) : text
+}
+
+const scalar = (text: string): string | null => {
+  const quoted = SCALAR.exec(text)?.[1]
+  return quoted === undefined ? plainValue(text.replace(/(?:^|\s)#.*/, '').trim()) : unquote(quoted)
+}
+
+const complete = (values: readonly (string | null)[]): readonly string[] | null =>
+  values.every((value) => value !== null) ? values : null
+
+const flowList = (text: string): readonly string[] | null => {
+  const tokens = (text.match(FLOW_TOKEN) ?? []).filter((token) => !token.startsWith('#') && token !== ',')
+  return tokens.at(-1) === ']' ? complete(tokens.slice(1, -1).map((token) => scalar(token.trim()))) : null
+}
+
+const valuesIn = (lines: readonly string[]): readonly string[] | null => {
+  const filled = lines.map((line) => line.trim()).filter((line) => !/^(?:#.*|\.\.\.|)$/.test(line))
+  const [first = ''] = filled
+  if (first.startsWith('[')) return flowList(filled.join('\n'))
+  if (first.startsWith('- '))
+    return complete(filled.map((line) => (line.startsWith('- ') ? scalar(line.slice(2).trim()) : null)))
+  return filled.length > 1 ? null : complete([scalar(first)])
+}
+
+/** Reads the subset of YAML that k3s config files use, so that the agent needs no YAML library. */
+export const parseConfigFile = (text: string): readonly ConfigEntry[] => {
+  const blocks: { key: string; lines: string[] }[] = []
+  for (const line of text.split('\n')) {
+    const [key] = yamlTopKeys(line)
+    if (key === undefined) blocks.at(-1)?.lines.push(line)
+    else blocks.push({ key, lines: [line] })
+  }
+  return blocks.map(({ key, lines }) => {
+    const [head = '', ...rest] = lines
+    const colon = head.indexOf(':')
+    const values = valuesIn([head.slice(colon + 1), ...rest])
+    return { key, appends: head.slice(0, colon).includes('+'), values, lines }
+  })
+}
+
+/** The flags that config files give, and the keys whose values couldn't be read. */
+export type FileFlags = { readonly flags: readonly Flag[]; readonly unreadable: readonly string[] }
+
+/** Merges config files in the order in which k3s reads them: a later key replaces, and `key+` appends. */
+export const mergeConfigFiles = (texts: readonly string[]): FileFlags => {
+  const merged = new Map<string, readonly string[] | null>()
+  for (const { key, appends, values } of texts.flatMap((text) => parseConfigFile(text))) {
+    const before = appends ? merged.get(key) : undefined
+    merged.set(key, before === null || values === null ? null : [...(before ?? []), ...values])
+  }
+  return {
+    flags: [...merged].flatMap(([key, values]) => (values ?? []).map((value) => [key, value] as const)),
+    unreadable: [...merged].flatMap(([key, values]) => (values === null ? [key] : [])),
+  }
+}

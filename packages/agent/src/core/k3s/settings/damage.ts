@@ -1,0 +1,105 @@
+import { type K3sConfig, renderConfig } from '@drover/protocol'
+import { type ConfigEntry, parseConfigFile } from './config-file.ts'
+import { FLAG_KINDS } from './flag-table.ts'
+import { type Flag, isComponentArg, settingsOf } from './flags.ts'
+
+/*
+ * Drover 0.1.0 read `--kubelet-arg=--max-pods=77` as two flags. It wrote `kubelet-arg: "true"` and a stray
+ * key `max-pods` to 60-adopted.yaml, and k3s exits at its next start. It also kept `with-node-id` beside a
+ * node name that has the ID already, and gave dual-stack servers one address.
+ */
+
+/** What is wrong in 60-adopted.yaml. */
+export type Damage = {
+  /** The right values of damaged keys; none for a key that has to go. */
+  readonly fixes: Readonly<Record<string, readonly string[]>>
+  /** Damaged keys whose right values aren't in the original files. */
+  readonly manual: readonly string[]
+}
+
+const isTorn = ({ key, values }: ConfigEntry): boolean =>
+  isComponentArg(key) && values?.includes('true') === true
+
+const has = (entries: readonly ConfigEntry[], name: string): boolean =>
+  entries.some(({ key }) => key === name)
+
+const repeatsNodeId = (entries: readonly ConfigEntry[]): boolean =>
+  !has(entries, 'node-name') &&
+  entries.some(({ key, values }) => key === 'with-node-id' && values?.[0] === 'true')
+
+const lacksSecondAddress = (entries: readonly ConfigEntry[]): boolean =>
+  !has(entries, 'node-ip') &&
+  entries.some(({ key, values }) => key === 'cluster-cidr' && values?.length === 2)
+
+/** True where {@link findDamage} needs the original flags to judge the file. */
+export const isSuspect = (adopted: string): boolean =>
+  parseConfigFile(adopted).some((entry) => isTorn(entry) || !FLAG_KINDS.has(entry.key))
+
+const argName = (arg: string): string => arg.replace(/^-+/, '').replace(/=.*/s, '')
+
+/** Each `true` stands for an original argument with dashes. Entries that were edited since stay. */
+const restoredArgs = (values: readonly string[], original: readonly string[]): readonly string[] => {
+  const intact = values.filter((value) => value !== 'true')
+  const torn = original.filter((arg) => arg.startsWith('-')).map((arg) => arg.replace(/^--?/, ''))
+  const queue = torn.values()
+  if (torn.length === values.length - intact.length)
+    return values.map((value) => (value === 'true' ? String(queue.next().value) : value))
+  const names = new Set(intact.map(argName))
+  return torn.length === 0 ? [] : [...torn.filter((arg) => !names.has(argName(arg))), ...intact]
+}
+
+/** A stray key may also be a flag of k3s, such as `bind-address`: it gets its original value, or goes. */
+const strayFixes = (entries: readonly ConfigEntry[], original: readonly Flag[]): Damage['fixes'] => {
+  const dashed = original.filter(([name, value]) => isComponentArg(name) && value.startsWith('-'))
+  const settings = settingsOf(original)
+  const isStray = ({ key }: ConfigEntry): boolean =>
+    dashed.some(
+      ([name, value]) =>
+        argName(value) === key &&
+        (!FLAG_KINDS.has(key) || entries.some((one) => one.key === name && isTorn(one))),
+    )
+  const changed = entries.filter((one) => isStray(one) && String(one.values) !== String(settings[one.key]))
+  return Object.fromEntries(changed.map(({ key }) => [key, settings[key] ?? []]))
+}
+
+const asConfig = (fixes: Damage['fixes']): K3sConfig =>
+  Object.fromEntries(
+    Object.entries(fixes).flatMap(([key, values]) => (values.length === 0 ? [] : [[key, [...values]]])),
+  )
+
+/** Compares 60-adopted.yaml with the flags that k3s had before it was adopted. */
+export const findDamage = (adopted: string, original: readonly Flag[]): Damage => {
+  const entries = parseConfigFile(adopted)
+  const torn = entries.filter(isTorn).map(({ key, values }) => {
+    const args = original.flatMap(([name, value]) => (name === key ? [value] : []))
+    const restored = restoredArgs([values].flat().map(String), args)
+    return { key, restored, isKnown: restored.length > 0 }
+  })
+  return {
+    fixes: {
+      ...strayFixes(entries, original),
+      ...Object.fromEntries(torn.flatMap(({ key, restored, isKnown }) => (isKnown ? [[key, restored]] : []))),
+      ...(repeatsNodeId(entries) ? { 'with-node-id': [] } : {}),
+    },
+    manual: [
+      ...torn.flatMap(({ key, isKnown }) => (isKnown ? [] : [key])),
+      ...(lacksSecondAddress(entries) ? ['node-ip'] : []),
+    ],
+  }
+}
+
+/** The text of 60-adopted.yaml with the fixes. Other keys and comments stay as they are. */
+export const applyFixes = (adopted: string, fixes: Damage['fixes']): string => {
+  const entries = parseConfigFile(adopted)
+  const all = adopted.split('\n')
+  const head = all.slice(0, all.length - entries.flatMap(({ lines }) => lines).length)
+  const body = entries.flatMap(({ key, lines }) => {
+    const values = fixes[key]
+    if (values === undefined) return lines
+    const fixed = renderConfig(asConfig({ [key]: values }), '')
+      .split('\n')
+      .slice(1, -1)
+    return [...fixed, ...lines.filter((line) => /^\s*(?:#|$)/.test(line))]
+  })
+  return [...head, ...body].join('\n')
+}

@@ -1,0 +1,116 @@
+import type { Role } from '@drover/protocol'
+import {
+  AGENT_VARIABLE_FLAGS,
+  COMMA_LISTS,
+  FLAG_ALIASES,
+  FLAG_KINDS,
+  FLAG_VARIABLES,
+  SECRET_FLAGS,
+} from './flag-table.ts'
+
+/** One use of a flag, by its long name. */
+export type Flag = readonly [name: string, value: string]
+
+/** Settings by flag name. Only lists have more than one value. */
+export type Settings = Record<string, string[]>
+
+/** Environment variables by name. */
+export type Environment = Readonly<Record<string, string>>
+
+const FLAG = /^--?([A-Za-z][^=]*)(?:=(.*))?$/s
+const TRUE = /^(?:1|t|T|true|TRUE|True)$/
+const FALSE = /^(?:0|f|F|false|FALSE|False)$/
+
+const longName = (name: string): string => FLAG_ALIASES.get(name) ?? name
+
+/** True for flags such as `kubelet-arg`, whose values are flags of another program. */
+export const isComponentArg = (name: string): boolean => name.endsWith('-arg')
+
+/** The value of a flag that has no `=`, and how many of the following words it takes. */
+type Value = readonly [value: string, used: number]
+type ValueReader = (name: string, next: string | undefined, afterNext: string | undefined) => Value
+
+/** A flag of a newer k3s counts as a switch unless a value follows it. */
+const commandValue: ValueReader = (name, next) => {
+  const kind = isComponentArg(name) ? 'list' : FLAG_KINDS.get(name)
+  const isSwitch = kind === undefined ? next === undefined || FLAG.test(next) : kind === 'switch'
+  return isSwitch ? ['true', 0] : [next ?? '', 1]
+}
+
+/**
+ * The annotation has every `--name=value` cut in two. That includes a switch with a value, and a value that
+ * looks like a flag itself: `--kubelet-arg --max-pods=77` is three words there.
+ */
+const annotatedValue: ValueReader = (name, next, afterNext) => {
+  if (next === undefined) return commandValue(name, next, afterNext)
+  if (FLAG_KINDS.get(name) === 'switch') return TRUE.test(next) || FALSE.test(next) ? [next, 1] : ['true', 0]
+  const [value, used] = commandValue(name, next, afterNext)
+  const wasCut = /^--[^=]*$/.test(value) && afterNext !== undefined && !FLAG.test(afterNext)
+  return wasCut ? [`${value}=${afterNext}`, 2] : [value, used]
+}
+
+/** The flags of a command, and the words that k3s ignores: everything from the first word that is no flag. */
+export type ParsedCommand = { readonly flags: readonly Flag[]; readonly ignored: readonly string[] }
+
+const parseWith = (words: readonly string[], readValue: ValueReader): ParsedCommand => {
+  const flags: Flag[] = []
+  let at = 0
+  for (; at < words.length; at += 1) {
+    const [, written, own] = FLAG.exec(words[at] ?? '') ?? []
+    if (written === undefined) {
+      // Global flags may come before the subcommand.
+      if (at === words.findIndex((word) => word === 'server' || word === 'agent')) continue
+      break
+    }
+    const name = longName(written)
+    const [value, used] = own === undefined ? readValue(name, words[at + 1], words[at + 2]) : [own, 0]
+    flags.push([name, value])
+    at += used
+  }
+  return { flags, ignored: words.slice(at) }
+}
+
+/** Parses the arguments of `k3s` as k3s does. */
+export const parseCommand = (words: readonly string[]): ParsedCommand => parseWith(words, commandValue)
+
+/** Parses the annotation `k3s.io/node-args`: the flags from config files, then those of the command. */
+export const parseAnnotatedArgs = (words: readonly string[]): readonly Flag[] =>
+  parseWith(words, annotatedValue).flags
+
+/** Arguments as the annotation shows them, but for masking. */
+export const asAnnotated = (words: readonly string[]): readonly string[] =>
+  words.flatMap((word) => /^(--[^=]*)=(.*)$/s.exec(word)?.slice(1) ?? [word])
+
+/** The flags with those that only the environment sets. */
+export const withEnvironment = (flags: readonly Flag[], env: Environment, role: Role): readonly Flag[] => {
+  const given = new Set(flags.map(([name]) => name))
+  const more = Object.entries(env).flatMap(([variable, value]): readonly Flag[] => {
+    const name = FLAG_VARIABLES.get(variable)
+    if (name === undefined || given.has(name)) return []
+    return role === 'server' || AGENT_VARIABLE_FLAGS.has(name) ? [[name, value]] : []
+  })
+  return [...flags, ...more]
+}
+
+const normalValues = ([name, value]: Flag): readonly string[] => {
+  if (value === '') return []
+  if (SECRET_FLAGS.has(name)) return ['********']
+  if (FLAG_KINDS.get(name) === 'switch') return [String(TRUE.test(value))]
+  if (isComponentArg(name)) return [value.replace(/^--?/, '')]
+  return COMMA_LISTS.has(name) ? value.split(',').flatMap((part) => part.trim() || []) : [value]
+}
+
+/**
+ * What the flags amount to, in one spelling: the last value wins unless the flag is a list, switches are
+ * `true` or `false`, component arguments have no leading dashes, and secrets are masked. Empty values and
+ * names that can't be a flag are left out.
+ */
+export const settingsOf = (flags: readonly Flag[]): Settings => {
+  const settings = new Map<string, string[]>()
+  for (const flag of flags.filter(([name]) => /^[a-z][a-z0-9-]{0,63}$/.test(name))) {
+    const name = longName(flag[0])
+    const adds = (FLAG_KINDS.get(name) ?? 'list') === 'list'
+    settings.set(name, [...((adds ? settings.get(name) : []) ?? []), ...normalValues([name, flag[1]])])
+  }
+  return Object.fromEntries([...settings].filter(([, values]) => values.length > 0))
+}

@@ -1,0 +1,20 @@
+import type { FileFlags } from './config-file.ts'
+import { type Settings, settingsOf } from './flags.ts'
+
+/**
+ * Settings that the files give another value than k3s runs with: edited since its start, unknown to it, or
+ * behind a stray word of the command (`ignored`).
+ */
+export const pendingSettings = (
+  running: Settings,
+  { flags, unreadable }: FileFlags,
+  ignored: readonly string[],
+): readonly string[] => {
+  const edited = Object.entries(settingsOf(flags))
+    .filter(([name, values]) => !unreadable.includes(name) && running[name]?.join('\n') !== values.join('\n'))
+    .map(([name]) => name)
+  const misspelled = flags.map(([name]) => name).filter((name) => /[^a-z0-9-]/.test(name))
+  const skipped = ignored.flatMap((word) => /^--([a-z][a-z0-9-]*)/.exec(word)?.[1] ?? [])
+  const absent = unreadable.filter((name) => running[name] === undefined)
+  return [...new Set([...edited, ...misspelled, ...skipped, ...absent])].toSorted()
+}

@@ -1,0 +1,52 @@
+import { K3S, type Role, unitFileOf } from '@drover/protocol'
+import { withoutSettings } from '../adopted-env.ts'
+import { renderUnit } from '../unit.ts'
+import { FLAG_VARIABLES } from './flag-table.ts'
+import { type FileSource, type PlacedDirective, readService, type Service } from './startup.ts'
+
+/** The service as it will be with Drover's unit. Drop-ins and `/etc/default` stay as they are. */
+export const readAdoptedService = (files: FileSource, role: Role): Promise<Service> => {
+  const unit = unitFileOf(role)
+  const text = async (path: string): Promise<string> => {
+    if (path === unit) return renderUnit(role)
+    return path === `${unit}.env` ? (withoutSettings(await files.text(path)) ?? '') : files.text(path)
+  }
+  return readService({ ...files, text }, role)
+}
+
+/** What in a service with Drover's unit wins over Drover's config file, or hides it: name to file. */
+export const serviceOverrides = ({ role, command, env, envFiles }: Service): Record<string, string> => {
+  const isPlain = command.file === unitFileOf(role) || command.words.join(' ') === `${K3S.binary} ${role}`
+  const isHidden = ![undefined, '', K3S.configFile].includes(env['K3S_CONFIG_FILE'])
+  return {
+    ...(isPlain ? {} : { ExecStart: command.file }),
+    ...(isHidden ? { K3S_CONFIG_FILE: envFiles['K3S_CONFIG_FILE'] ?? '' } : {}),
+  }
+}
+
+/** Directives that are compared by their result, or that don't affect how k3s runs. */
+const UNCOMPARED = /^(?:Description|Documentation|Type|Environment|EnvironmentFile|ExecStart)$/
+
+/** Older installers add a check for NetworkManager's cloud setup, and load the modules by other paths. */
+const INSTALLER_COMMAND = /nm-cloud-setup|^-?\S*modprobe (?:br_netfilter|overlay)$/
+
+const lostDirectives = (now: Service, next: Service): readonly string[] => {
+  const isKept = ({ key, value }: PlacedDirective): boolean =>
+    next.directives.some((one) => one.key === key && one.value === value)
+  return now.directives
+    .filter((one) => !UNCOMPARED.test(one.key) && !INSTALLER_COMMAND.test(one.value) && !isKept(one))
+    .map(({ key }) => key)
+}
+
+/**
+ * What k3s is started with now and won't be with Drover's unit, other than its flags: directives, variables
+ * (`$NAME`) and a wrapper around it. Names only, because the values may be secret.
+ */
+export const serviceLosses = (now: Service, next: Service): readonly string[] => {
+  const variables = Object.entries(now.env)
+    .filter(([name, value]) => !FLAG_VARIABLES.has(name) && next.env[name] !== value)
+    .map(([name]) => `$${name}`)
+  const [program = K3S.binary] = now.command.words
+  const wrapper = program === next.command.words[0] ? [] : ['ExecStart']
+  return [...new Set([...lostDirectives(now, next), ...wrapper, ...variables])].toSorted()
+}

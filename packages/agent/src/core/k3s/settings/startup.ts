@@ -1,0 +1,98 @@
+import { K3S, type Role, unitFileOf, unitOf } from '@drover/protocol'
+import {
+  type Directive,
+  expandCommand,
+  parseEnvironment,
+  parseEnvironmentFile,
+  parseUnitFile,
+} from '../../parse/unit-file.ts'
+import { type FileFlags, mergeConfigFiles } from './config-file.ts'
+import { type Environment, parseCommand, withEnvironment } from './flags.ts'
+
+/** The files of a host, as they are, as they were or as they will be. A missing file or folder is empty. */
+export type FileSource = {
+  readonly text: (path: string) => Promise<string>
+  /** Sorted names. */
+  readonly list: (folder: string) => Promise<readonly string[]>
+}
+
+/** A directive with the unit file or drop-in that has it. */
+export type PlacedDirective = Directive & { readonly file: string }
+
+/** How systemd starts k3s. */
+export type Service = {
+  readonly role: Role
+  readonly directives: readonly PlacedDirective[]
+  readonly env: Environment
+  /** The file that sets each variable. */
+  readonly envFiles: Readonly<Record<string, string>>
+  /** The words of `ExecStart`, the program first, and the file that sets it. */
+  readonly command: { readonly words: readonly string[]; readonly file: string }
+}
+
+/** Of drop-ins with the same name, the one in the later folder counts. */
+const UNIT_FOLDERS = ['/usr/lib/systemd/system', '/run/systemd/system', '/etc/systemd/system']
+
+const dropInsOf = async (files: FileSource, unit: string): Promise<readonly string[]> => {
+  const byName = new Map<string, string>()
+  for (const folder of UNIT_FOLDERS.map((parent) => `${parent}/${unit}.service.d`))
+    for (const name of await files.list(folder)) byName.set(name, `${folder}/${name}`)
+  const names = [...byName.keys()].filter((name) => name.endsWith('.conf'))
+  return names.toSorted().flatMap((name) => byName.get(name) ?? [])
+}
+
+/** An empty assignment resets the list of a directive. */
+const inForce = (directives: readonly PlacedDirective[], key: string): readonly PlacedDirective[] => {
+  const all = directives.filter((one) => one.key === key)
+  return all.slice(all.findLastIndex(({ value }) => value === '') + 1)
+}
+
+type Variables = { readonly file: string; readonly env: Environment }
+
+/** Environment files win over `Environment=`, wherever they are named. */
+const readVariables = async (
+  files: FileSource,
+  unit: string,
+  directives: readonly PlacedDirective[],
+): Promise<readonly Variables[]> => [
+  ...inForce(directives, 'Environment').map(({ file, value }) => ({ file, env: parseEnvironment(value) })),
+  ...(await Promise.all(
+    inForce(directives, 'EnvironmentFile').map(async ({ value }) => {
+      const file = value.replace(/^-/, '').replaceAll(/%[Np]/g, unit).replaceAll('%n', `${unit}.service`)
+      return { file, env: parseEnvironmentFile(await files.text(file)) }
+    }),
+  )),
+]
+
+/** Reads the unit of k3s with its drop-ins and environment files. */
+export const readService = async (files: FileSource, role: Role): Promise<Service> => {
+  const unit = unitOf(role)
+  const paths = [unitFileOf(role), ...(await dropInsOf(files, unit))]
+  const read = async (file: string): Promise<readonly PlacedDirective[]> =>
+    parseUnitFile(await files.text(file)).map((directive) => ({ ...directive, file }))
+  const directives = (await Promise.all(paths.map(read))).flat()
+  const variables = await readVariables(files, unit, directives)
+  const env = Object.fromEntries(variables.flatMap((one) => Object.entries(one.env)))
+  const envFiles = Object.fromEntries(
+    variables.flatMap((one) => Object.keys(one.env).map((name) => [name, one.file])),
+  )
+  const { value, file } = inForce(directives, 'ExecStart').at(-1) ?? { value: '', file: unitFileOf(role) }
+  return { role, directives, env, envFiles, command: { words: expandCommand(value, env), file } }
+}
+
+/** True for the name of a file that k3s reads in a `config.yaml.d`. */
+export const isConfigDropIn = (name: string): boolean => /\.ya?ml$/i.test(name)
+
+/** The arguments of k3s; none where the service runs a wrapper, whose arguments mean something else. */
+export const argumentsOf = ({ command: { words } }: Service): readonly string[] =>
+  words[0]?.endsWith('/k3s') === true ? words.slice(1) : []
+
+/** The flags that k3s reads when this service starts it: config files, then the command, then variables. */
+export const readStartFlags = async (files: FileSource, service: Service): Promise<FileFlags> => {
+  const { flags } = parseCommand(argumentsOf(service))
+  const named = [service.env['K3S_CONFIG_FILE'], flags.find(([name]) => name === 'config')?.[1]]
+  const main = named.find((path) => path !== undefined && path !== '') ?? K3S.configFile
+  const dropIns = (await files.list(`${main}.d`)).filter(isConfigDropIn).map((name) => `${main}.d/${name}`)
+  const merged = mergeConfigFiles(await Promise.all([main, ...dropIns].map((path) => files.text(path))))
+  return { ...merged, flags: withEnvironment([...merged.flags, ...flags], service.env, service.role) }
+}

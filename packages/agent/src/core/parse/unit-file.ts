@@ -1,0 +1,55 @@
+/** One assignment in a systemd unit file or drop-in. */
+export type Directive = { readonly key: string; readonly value: string }
+
+/** The assignments of a unit file in their order, with continued lines joined. Sections are left out. */
+export const parseUnitFile = (text: string): readonly Directive[] =>
+  text
+    .split('\n')
+    .filter((line) => !/^\s*[#;]/.test(line))
+    .join('\n')
+    .replaceAll(/\\\r?(?:\n|$)/g, ' ')
+    .split('\n')
+    .flatMap((line) => {
+      const [, key, value = ''] = /^\s*([A-Za-z]\w*)\s*=(.*)$/s.exec(line) ?? []
+      return key === undefined ? [] : [{ key, value: value.trim() }]
+    })
+
+const PART = /"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)'|((?:[^\s"'\\]|\\.)+)/g
+const WORD = new RegExp(`(?:${PART.source.replace(/\+\)$/, ')')})+`, 'g')
+
+const unquote = (word: string): string =>
+  [...word.matchAll(PART)].map((match) => match.slice(1).join('').replaceAll(/\\(.)/g, '$1')).join('')
+
+/** Splits the value of `ExecStart=` or `Environment=` into words, without their quotes. */
+export const splitWords = (value: string): readonly string[] => (value.match(WORD) ?? []).map(unquote)
+
+const assignments = (lines: readonly string[]): readonly (readonly [string, string])[] =>
+  lines.flatMap((line) => {
+    const [, name, value = ''] = /^\s*([A-Za-z_]\w*)\s*=(.*)$/s.exec(line) ?? []
+    return name === undefined ? [] : [[name, value] as const]
+  })
+
+/** The variables of one `Environment=`. */
+export const parseEnvironment = (value: string): Readonly<Record<string, string>> =>
+  Object.fromEntries(assignments(splitWords(value)))
+
+/** The variables of a file that `EnvironmentFile=` names. */
+export const parseEnvironmentFile = (text: string): Readonly<Record<string, string>> =>
+  Object.fromEntries(
+    assignments(text.split('\n')).map(([name, value]) => [
+      name,
+      value.trim().replace(/^(["'])(.*)\1$/, '$2'),
+    ]),
+  )
+
+/** The words of a command with `$NAME` (any number of words) and `${NAME}` (part of one) filled in. */
+export const expandCommand = (value: string, env: Readonly<Record<string, string>>): readonly string[] =>
+  splitWords(value.replaceAll('%%', '%')).flatMap((word) =>
+    /^\$\w+$/.test(word)
+      ? splitWords(env[word.slice(1)] ?? '')
+      : [
+          word.replaceAll(/\$\$|\$\{(\w+)\}/g, (_, name?: string) =>
+            name === undefined ? '$' : (env[name] ?? ''),
+          ),
+        ],
+  )

@@ -1,0 +1,64 @@
+import { K3S, type Role, unitFileOf } from '@drover/protocol'
+import { type NodeSettings, parseNodeSettings } from '../../core/k3s/node-settings.ts'
+import { type Damage, findDamage, isSuspect } from '../../core/k3s/settings/damage.ts'
+import { parseCommand } from '../../core/k3s/settings/flags.ts'
+import { argumentsOf, type FileSource, readService, readStartFlags } from '../../core/k3s/settings/startup.ts'
+import type { HostReader } from '../host.ts'
+import { asKubelet } from '../kube.ts'
+import { type AbsolutePath, absolutePath } from '../path.ts'
+
+/** The files of a host as k3s and systemd read them: through links. */
+export const fileSourceOf = ({ files }: Pick<HostReader, 'files'>): FileSource => {
+  // Paths come from people's unit files, so they may be relative or URLs.
+  const resolve = async (path: string): Promise<AbsolutePath | null> =>
+    /^(?:\/(?!\.\.?(?:\/|$))[^/\0]+)+$/.test(path) ? files.realPath(absolutePath(path)) : null
+  return {
+    text: async (path) => {
+      const real = await resolve(path)
+      return (real === null ? null : await files.text(real)) ?? ''
+    },
+    list: async (folder) => {
+      const real = await resolve(folder)
+      return (real === null ? null : await files.list(real)) ?? []
+    },
+  }
+}
+
+/** The settings that k3s runs with, from the Node of this name; null where the API doesn't answer. */
+export const readRunningSettings = async (
+  host: Pick<HostReader, 'files' | 'kube'>,
+  role: Role,
+  node: string,
+): Promise<NodeSettings | null> => {
+  const answer = await host.kube.look(asKubelet(role), `/api/v1/nodes/${node}`)
+  const { ignored } = parseCommand(argumentsOf(await readService(fileSourceOf(host), role)))
+  return parseNodeSettings(answer?.body ?? '', ignored)
+}
+
+/** The files as they were before adoption. `before-drover` has those that it replaced, by their names. */
+const originalFiles = (files: FileSource, role: Role): FileSource => {
+  const replaced: readonly string[] = [unitFileOf(role), `${unitFileOf(role)}.env`, K3S.configFile]
+  return {
+    text: (path) =>
+      replaced.includes(path) || path.startsWith(`${K3S.dropIns}/`)
+        ? files.text(`${K3S.beforeDrover}${path.slice(path.lastIndexOf('/'))}`)
+        : files.text(path),
+    list: async (folder) =>
+      folder === K3S.dropIns
+        ? (await files.list(K3S.beforeDrover)).filter((name) => name !== 'config.yaml')
+        : files.list(folder),
+  }
+}
+
+/** What an earlier Drover agent wrote wrongly into 60-adopted.yaml. */
+export const readDamage = async (host: Pick<HostReader, 'files'>, role: Role): Promise<Damage> => {
+  const files = fileSourceOf(host)
+  const adopted = await files.text(K3S.adopted)
+  if (!isSuspect(adopted)) return findDamage(adopted, [])
+  const original = originalFiles(files, role)
+  const { flags, unreadable } = await readStartFlags(original, await readService(original, role))
+  return findDamage(
+    adopted,
+    flags.filter(([name]) => !unreadable.includes(name)),
+  )
+}

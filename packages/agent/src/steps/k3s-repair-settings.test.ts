@@ -1,0 +1,79 @@
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { K3S, type TypedOrder } from '@drover/protocol'
+import { carryOut } from '@drover/test/contracts/step/carry-out.ts'
+import { createModels } from '@drover/test/contracts/step/models.ts'
+import { orderOf, PARAMS } from '@drover/test/contracts/step/step-case.ts'
+import { createFakeHost } from '@drover/test/kit/fake-host/fake-host.ts'
+import { expect, it } from 'vitest'
+import { readConfig } from '../facts/readers/config.ts'
+
+const KIND = 'k3s.repair-settings'
+const fresh = createModels()
+
+const hostWith = async (adopted: string, originals: Readonly<Record<string, string>>): Promise<string> => {
+  const root = await fresh(KIND)
+  rmSync(`${root}${K3S.beforeDrover}`, { recursive: true })
+  mkdirSync(`${root}${K3S.beforeDrover}`)
+  for (const [name, text] of Object.entries(originals))
+    writeFileSync(`${root}${K3S.beforeDrover}/${name}`, text)
+  writeFileSync(`${root}${K3S.adopted}`, adopted)
+  return root
+}
+const order = (keys: readonly string[]): TypedOrder =>
+  ({ ...orderOf(KIND, 0), params: { ...PARAMS[KIND], keys } }) as TypedOrder
+
+it.each<[string, string, Readonly<Record<string, string>>, string]>([
+  [
+    'an argument from the unit',
+    '# head\nkubelet-arg: "true"\n# mine\nlog: "/a"\nmax-pods: "77"\n',
+    {
+      'k3s.service': "ExecStart=/usr/local/bin/k3s \\\n    server \\\n\t'--kubelet-arg=--max-pods=77' \\\n\n",
+    },
+    '# head\nkubelet-arg:\n  - "max-pods=77"\n# mine\nlog: "/a"\n',
+  ],
+  [
+    'arguments from several files, in their order',
+    'kubelet-arg:\n  - "true"\n  - "a=1"\n  - "true"\nx: "1"\ny: "true"\n',
+    { 'config.yaml': 'kubelet-arg: [--x=1, a=1]', '10-more.yaml': 'kubelet-arg+: --y' },
+    'kubelet-arg:\n  - "x=1"\n  - "a=1"\n  - "y"\n',
+  ],
+  [
+    'a list that was partly corrected by hand',
+    'kubelet-arg: ["true", "x=2"]\n',
+    { 'config.yaml': 'kubelet-arg: [--x=1, --y=1]' },
+    'kubelet-arg:\n  - "y=1"\n  - "x=2"\n',
+  ],
+  [
+    'stray keys that are flags of k3s',
+    'bind-address: "0.0.0.0"\nkube-scheduler-arg: ["true", "true"]\nv: ["2", "4"]\n',
+    { 'config.yaml': 'v: 2\nkube-scheduler-arg: [--bind-address=0.0.0.0, --v=4]' },
+    'kube-scheduler-arg:\n  - "bind-address=0.0.0.0"\n  - "v=4"\nv:\n  - "2"\n',
+  ],
+  [
+    'a stray key that is left after a correction by hand',
+    'kubelet-arg: [x=1, v=4]\nv: 2\nx: "1"\n',
+    { 'config.yaml': 'kubelet-arg: [--x=1, --v=4]' },
+    'kubelet-arg: [x=1, v=4]\nv: 2\n',
+  ],
+  ['with-node-id', 'log: "/a"\nwith-node-id: "true"\n', {}, 'log: "/a"\n'],
+])('repairs %s', async (_what, adopted, originals, repaired) => {
+  const root = await hostWith(adopted, originals)
+  const { repairable = [] } = (await readConfig(createFakeHost({ root }))) ?? {}
+  expect(await carryOut({ root, order: order(repairable) })).toMatchObject({ type: 'DONE' })
+  expect(readFileSync(`${root}${K3S.adopted}`, 'utf8')).toBe(repaired)
+  expect(await readConfig(createFakeHost({ root }))).not.toHaveProperty('repairable')
+})
+
+it('reports damage that before-drover cannot repair', async () => {
+  const root = await hostWith('cluster-cidr: [10.42.0.0/16, "fd42::/56"]\nkubelet-arg: "true"\n', {})
+  const config = await readConfig(createFakeHost({ root }))
+  expect(config).toMatchObject({ damaged: ['kubelet-arg', 'node-ip'] })
+  expect(config).not.toHaveProperty('repairable')
+})
+
+it('changes no key that the plan did not name', async () => {
+  const root = await fresh(KIND)
+  const before = readFileSync(`${root}${K3S.adopted}`, 'utf8')
+  expect(await carryOut({ root, order: order(['kubelet-arg']) })).toMatchObject({ code: 'k3s.adopt' })
+  expect(readFileSync(`${root}${K3S.adopted}`, 'utf8')).toBe(before)
+})

@@ -1,0 +1,25 @@
+import { expect, it } from 'vitest'
+import { snapshotFields, snapshotLosses } from './snapshot-settings.ts'
+
+it.each([
+  ['0 * * * *', '48', { schedule: '0 * * * *', keep: 48 }, []],
+  ['@every 2h', '5', { schedule: '0 */2 * * *', keep: 5 }, []],
+  ['CRON_TZ=Asia/Tokyo @daily', '5', { schedule: '0 0 * * *', timeZone: 'Asia/Tokyo', keep: 5 }, []],
+  ['@every 90m', '5', { keep: 5 }, ['etcd-snapshot-schedule-cron=@every 90m']],
+  ['@hourly', '168', { schedule: '0 * * * *', keep: 64 }, ['etcd-snapshot-retention=168']],
+  ['@hourly', '0', { schedule: '0 * * * *', keep: 64 }, ['etcd-snapshot-retention=0']],
+])(
+  'schedule %s with retention %s goes into the spec, or is named as lost',
+  (cron, retention, fields, lost) => {
+    const flags = { 'etcd-snapshot-schedule-cron': [cron], 'etcd-snapshot-retention': [retention] }
+    expect(snapshotFields(flags)).toEqual(fields)
+    const snapshots = { schedule: '0 */6 * * *', timeZone: 'UTC', ...fields }
+    expect(snapshotLosses(flags, snapshots)).toEqual({ uploadsToS3: false, flags: lost })
+  },
+)
+
+it('loses nothing when k3s takes no snapshots, and every snapshot flag when the spec takes none', () => {
+  const flags = { 'etcd-s3': ['true'], 'etcd-snapshot-retention': ['8'] }
+  expect(snapshotLosses({ ...flags, 'etcd-disable-snapshots': ['true'] }, false)).toBeNull()
+  expect(snapshotLosses(flags, false)).toEqual({ uploadsToS3: true, flags: ['etcd-snapshot-retention=8'] })
+})

@@ -1,0 +1,64 @@
+import { type ClusterSpec, CronSchema } from '@drover/protocol'
+import type { Flags } from './effective-settings.ts'
+
+const [CRON, RETENTION] = ['etcd-snapshot-schedule-cron', 'etcd-snapshot-retention']
+const MAX_KEEP = 64
+
+const DESCRIPTORS: ReadonlyMap<string, string> = new Map([
+  ['@hourly', '0 * * * *'],
+  ['@daily', '0 0 * * *'],
+  ['@midnight', '0 0 * * *'],
+  ['@weekly', '0 0 * * 0'],
+  ['@monthly', '0 0 1 * *'],
+  ...[1, 2, 3, 4, 6, 8, 12].map(
+    (hours) => [`@every ${String(hours)}h`, `0 */${String(hours)} * * *`] as const,
+  ),
+])
+
+/** The field `snapshots` of a spec, as far as k3s's flags set it. */
+export type SnapshotFields = {
+  readonly schedule?: string
+  readonly timeZone?: string
+  readonly keep?: number
+}
+
+const scheduleOf = (flags: Flags): SnapshotFields => {
+  const [, timeZone, text = ''] = /^(?:(?:CRON_)?TZ=(\S+)\s+)?(.*)$/s.exec(flags[CRON]?.join() ?? '') ?? []
+  const schedule = DESCRIPTORS.get(text) ?? text.trim().replaceAll(/\s+/g, ' ')
+  if (!CronSchema.safeParse(schedule).success) return {}
+  return timeZone === undefined ? { schedule } : { schedule, timeZone }
+}
+
+/** The schedule and retention of k3s's snapshots. A retention of 0, which keeps all, becomes the maximum. */
+export const snapshotFields = (flags: Flags): SnapshotFields => {
+  const keep = Number(flags[RETENTION]?.join())
+  if (!Number.isInteger(keep)) return scheduleOf(flags)
+  return { ...scheduleOf(flags), keep: keep < 1 ? MAX_KEEP : Math.min(keep, MAX_KEEP) }
+}
+
+/** What ends when Drover's snapshots replace those of k3s. */
+export type SnapshotLosses = {
+  readonly uploadsToS3: boolean
+  /** Snapshot flags that have no effect afterwards, as `name=value`. */
+  readonly flags: readonly string[]
+}
+
+/** Compares the snapshots of k3s with those of a spec; null where k3s takes none. */
+export const snapshotLosses = (flags: Flags, snapshots: ClusterSpec['snapshots']): SnapshotLosses | null => {
+  if (flags['etcd-disable-snapshots']?.join() === 'true') return null
+  const { schedule, timeZone } = scheduleOf(flags)
+  const isFollowed = (flag: string, value: string): boolean => {
+    if (snapshots === false) return false
+    if (flag === RETENTION) return Number(value) === snapshots.keep
+    return (
+      flag === CRON && schedule === snapshots.schedule && [undefined, snapshots.timeZone].includes(timeZone)
+    )
+  }
+  const lost = Object.entries(flags).flatMap(([flag, values]) => {
+    const value = values.join()
+    return flag.startsWith('etcd-snapshot-') && value !== 'false' && !isFollowed(flag, value)
+      ? [`${flag}=${value}`]
+      : []
+  })
+  return { uploadsToS3: flags['etcd-s3']?.join() === 'true', flags: lost.toSorted() }
+}

@@ -1,0 +1,23 @@
+import { type PlanInput, render, renderConfig } from '@drover/protocol'
+import { buildHost } from '@drover/test/kit/builders/host.ts'
+import { buildInput } from '@drover/test/kit/builders/plan-input.ts'
+import { buildSpec } from '@drover/test/kit/builders/spec.ts'
+import { expect, it } from 'vitest'
+import { findClusterChanges } from './cluster-changes.ts'
+
+const RANGES = { 'cluster-cidr': '10.42.0.0/16', 'service-cidr': '10.43.0.0/16' }
+
+const inputOf = (running: readonly string[], wanted: string): PlanInput => {
+  const text = renderConfig({ ...RANGES, ...(running.length === 0 ? {} : { 'cluster-dns': [...running] }) })
+  const k3s = { role: 'server', state: 'active', wasActive: true, current: true, incarnation: 1 } as const
+  const hosts = [buildHost({ name: 'one', facts: { k3s, config: { text, overridden: {} } } })]
+  return buildInput({ hosts, spec: buildSpec({ options: { 'cluster-dns': wanted } }) }).input
+}
+
+it.each([
+  [['10.43.0.10'], ['options.cluster-dns can\'t be changed on an existing cluster; it is "10.43.0.10"']],
+  [[], ["options.cluster-dns can't be changed on an existing cluster; it is not set"]],
+  [['10.43.0.53'], []],
+])('a cluster-dns of 10.43.0.53 in the spec is judged against the running %j', (running, messages) => {
+  expect(findClusterChanges(inputOf(running, '10.43.0.53')).map(({ said }) => render(said))).toEqual(messages)
+})

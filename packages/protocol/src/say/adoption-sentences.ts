@@ -1,0 +1,49 @@
+/** Messages about the settings of an adopted k3s. */
+export const ADOPTION_SENTENCES = {
+  'finding.adopt.differs': 'at the next start of k3s on {host}, {option} changes from {from} to {to}',
+  'finding.adopt.s3':
+    "{host} stops uploading etcd snapshots to S3 at the next start of k3s, because Drover's snapshots replace those of k3s",
+  'finding.adopt.snapshots':
+    "Drover's snapshots replace those of k3s on {host}: schedule {schedule}, keep {keep}",
+  'finding.adopt.snapshots-differ':
+    "Drover's snapshots replace those of k3s on {host}, and don't follow these settings: {options}",
+  'finding.adopt.unwritable':
+    "k3s on {host} runs with values that Drover can't write to a config file: {options}",
+  'finding.adopt.dual-stack': 'the cluster is dual-stack, but the Node of {host} shows only the address {ip}',
+  'finding.adopt.service-losses':
+    "Drover's unit for k3s on {host} doesn't have these settings of the present one: {settings}",
+  'finding.service-override': 'on {host}, {file} sets {name} for k3s, which overrides the spec',
+  'finding.settings-repairable':
+    "k3s on {host} won't start correctly: an earlier version of Drover wrote wrong values for {options} when it adopted the cluster",
+  'finding.settings-damaged':
+    "k3s on {host} won't start: an earlier version of Drover wrote wrong values for {options}, and before-drover doesn't have the right ones",
+  'finding.settings-unchecked':
+    'the Drover agent that adopted k3s on {host} may have written settings that k3s fails to start with',
+  'step.k3s.repair-settings': 'repair {options} in 60-adopted.yaml from before-drover',
+  'why.repair-settings': 'an earlier version of Drover wrote them wrongly on {host}; nothing restarts',
+} as const
+
+const ADOPTED = '/etc/rancher/k3s/config.yaml.d/60-adopted.yaml'
+
+/** The next step for each of these findings. */
+export const ADOPTION_FIXES = {
+  'finding.adopt.differs': `approve if that is fine; to go back later, set {option} in ${ADOPTED} on {host}`,
+  'finding.adopt.s3':
+    'Drover backs up snapshots to the coordinator; copy them off-site from there. What is in S3 stays, and the S3 settings are kept in /etc/rancher/k3s/before-drover',
+  'finding.adopt.snapshots': 'nothing to do; to change them, set snapshots in the spec',
+  'finding.adopt.snapshots-differ':
+    'check snapshots in the spec before you approve; the snapshots that k3s has taken stay where they are',
+  'finding.adopt.unwritable':
+    'remove these settings on {host} or give them other values, restart k3s there, then run drover adopt again',
+  'finding.adopt.dual-stack':
+    'set node-ip to both addresses on {host}, restart k3s there, then run drover adopt again',
+  'finding.adopt.service-losses':
+    'to keep them, first move them to a drop-in, which Drover leaves alone: run systemctl edit {unit} on {host}',
+  'finding.service-override':
+    'on {host}, move the settings that you need to a file in /etc/rancher/k3s/config.yaml.d, remove {name} from {file}, and run systemctl daemon-reload',
+  'finding.settings-repairable':
+    "don't restart k3s there; run drover apply with the spec of {cluster}, and approve the repair",
+  'finding.settings-damaged': `before k3s restarts, correct them in ${ADOPTED} on {host}; a dual-stack host needs both addresses in node-ip`,
+  'finding.settings-unchecked':
+    'before k3s restarts there, update the Drover agent, which checks them: run drover install-line, then run the command that it prints on {host}',
+} as const

@@ -1,0 +1,31 @@
+import * as z from 'zod'
+import { ClusterNameSchema } from '../ids.ts'
+import { K3S } from '../k3s/paths.ts'
+import { say } from '../say/render.ts'
+import { defineStep } from '../step.ts'
+
+/** Restores the settings that an earlier adoption damaged. */
+export const k3sRepairSettings = defineStep({
+  kind: 'k3s.repair-settings',
+  summary:
+    'Restores keys of 60-adopted.yaml that Drover 0.1.0 wrote wrongly, from the files in before-drover. Restarts nothing.',
+  params: () =>
+    z.strictObject({
+      role: z.enum(['server', 'agent']),
+      cluster: ClusterNameSchema.describe('must be the cluster of the claim'),
+      keys: z.array(z.string()).describe('the keys that it may change or remove'),
+    }),
+  result: () => z.strictObject({}),
+  class: () => 'prepare',
+  consent: 'allow',
+  describe: ({ keys }) => say('step.k3s.repair-settings', { options: keys.join(', ') }),
+  touches: () => [{ what: 'file', name: K3S.adopted, how: 'changed' }],
+  effect: (view, host) => {
+    const config = view.hosts[host]?.own.config ?? null
+    return config === null ? {} : { hosts: { [host]: { config: { ...config, repairable: undefined } } } }
+  },
+  secrets: () => [],
+  timeout: 60_000,
+  undo: 'undoes',
+  example: { role: 'server', cluster: ClusterNameSchema.parse('home'), keys: ['kubelet-arg', 'max-pods'] },
+})

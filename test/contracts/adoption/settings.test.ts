@@ -1,0 +1,132 @@
+import {
+  type ClusterSpec,
+  type ExistingK3s,
+  type PlanInput,
+  render,
+  renderConfig,
+  type Role,
+  STEPS,
+} from '@drover/protocol'
+import { expect, it } from 'vitest'
+import { parse } from 'yaml'
+import { parseNodeSettings } from '../../../packages/agent/src/core/k3s/node-settings.ts'
+import { readStartup } from '../../../packages/agent/src/inventory/read-startup.ts'
+import { writeSpec } from '../../../packages/coordinator/src/core/adoption/write-spec.ts'
+import { planCluster } from '../../../packages/coordinator/src/core/planner/plan-cluster.ts'
+import { settle } from '../../../packages/coordinator/src/core/planner/settle/settle.ts'
+import { parseSpec } from '../../../packages/coordinator/src/core/spec/parse-spec.ts'
+import { existingAgent, existingServer } from '../../kit/builders/existing-k3s.ts'
+import { filesInMemory } from '../../kit/builders/files-in-memory.ts'
+import { hostIdOf } from '../../kit/builders/host-id.ts'
+import { buildHost } from '../../kit/builders/host.ts'
+import { ARTIFACTS, buildView } from '../../kit/builders/plan-input.ts'
+import { randomFrom } from '../../kit/builders/random.ts'
+import { generateInstallation, type Installation, type Intended } from './installation.ts'
+
+const SEEDS = 60
+
+/** What the Drover agent reports of an installation. */
+const report = async (base: ExistingK3s, { annotations, files }: Installation): Promise<ExistingK3s> => {
+  const addresses = [{ type: 'InternalIP', address: base.ip }]
+  const status = { addresses, nodeInfo: { kubeletVersion: base.version } }
+  const flags =
+    parseNodeSettings(JSON.stringify({ metadata: { name: base.node, annotations }, status }))?.flags ?? {}
+  return { ...base, flags, ...(await readStartup(filesInMemory(files), base.role, flags)) }
+}
+
+const inputOf = (found: readonly ExistingK3s[]): PlanInput => {
+  const text = writeSpec(
+    found.map((existing) => ({ name: existing.node, existing, network: `${existing.ip}/24` })),
+    { cluster: 'home', sha256: { amd64: existingServer.sha256, arm64: null }, archOf: () => 'amd64' },
+  )
+  const { spec, faults } = parseSpec(text)
+  if (spec === null) throw new Error(`Drover refuses its own spec: ${JSON.stringify(faults)}`)
+  const hosts = found.map((existing) =>
+    buildHost({ name: existing.node, ip: existing.ip, measured: { existing } }),
+  )
+  const base = { now: 0, spec, view: buildView('home', hosts), requests: [], open: [], waiting: {} }
+  const { settled } = settle({
+    ...base,
+    incarnation: 1,
+    artifacts: ARTIFACTS,
+    previous: null,
+    isAdoption: true,
+  })
+  return { ...base, settled }
+}
+
+/** The settings that k3s reads from the files that the host's adoption step writes. */
+const nextStart = (input: PlanInput, name: string): Intended => {
+  const id = hostIdOf(name)
+  // The first server is adopted alone, so the agent's step is planned without it.
+  const [action] = planCluster({ ...input, settled: { ...input.settled, adopts: [id] } }).actions
+  const { config, kept } = STEPS['k3s.adopt'].params.parse(action?.params)
+  const files = { ...parse(renderConfig(config)), ...parse(renderConfig(kept)) } as Record<string, unknown>
+  return Object.fromEntries(Object.entries(files).map(([flag, value]) => [flag, [value].flat().map(String)]))
+}
+
+const GENERATED: Readonly<Record<Role, string>> = {
+  agent: 'flannel-iface node-ip node-name token-file',
+  server: `flannel-iface node-ip node-name token-file advertise-address agent-token-file cluster-cidr
+    cluster-init etcd-arg etcd-disable-snapshots service-cidr tls-san write-kubeconfig-mode`,
+}
+
+const isInSpec = ({ snapshots }: ClusterSpec, flag: string, value: string): boolean =>
+  snapshots !== false &&
+  value ===
+    { 'etcd-snapshot-retention': String(snapshots.keep), 'etcd-snapshot-schedule-cron': snapshots.schedule }[
+      flag
+    ]
+
+/** Drover adds a server's own address to the certificate and k3s's own timing to etcd, as k3s itself does. */
+const IMPLIED = /^(?:10\.0\.0\.11|heartbeat-interval=500|election-timeout=5000)$/
+const plain = (values: readonly string[] = []): string =>
+  values
+    .filter((value) => !IMPLIED.test(value))
+    .toSorted()
+    .join('\n')
+
+/** Checked here without the product's comparison: what is neither kept nor named in the plan. */
+const silentLosses = (input: PlanInput, intended: Intended, next: Intended): readonly string[] => {
+  const { findings } = planCluster(input)
+  const warnings = findings.flatMap(({ level, said }) => (level === 'asks' ? render(said) : []))
+  const addsNames = findings.some(({ said }) => said.args['option'] === 'tls-san')
+  const isFine = (flag: string, values: readonly string[]): boolean =>
+    plain(next[flag]) === plain(values) ||
+    (values.join() === 'false' && next[flag] === undefined && flag !== 'tls-san-security') ||
+    (flag === 'tls-san' && addsNames && values.every((name) => next[flag]?.includes(name))) ||
+    isInSpec(input.spec, flag, values.join()) ||
+    warnings.some((text) => text.includes(flag === 'etcd-s3' ? 'S3' : `${flag}=${values.join()}`))
+  return Object.entries(intended).flatMap(([flag, values]) => (isFine(flag, values) ? [] : [flag]))
+}
+
+it('every generated setting has its effect after adoption, or the plan names the loss', async () => {
+  for (let seed = 1; seed <= SEEDS; seed += 1) {
+    const random = randomFrom(seed)
+    const [server, agent] = [generateInstallation(random, 'server'), generateInstallation(random, 'agent')]
+    const one = await report({ ...existingServer, datastore: 'etcd' }, server)
+    const two = await report(existingAgent, agent)
+    const input = inputOf([one, two])
+    const fatal = planCluster(input).findings.filter(({ level }) => level === 'fatal')
+    expect({ seed, fatal }).toEqual({ seed, fatal: [] })
+    for (const [{ node, role, pending }, { intended }] of [
+      [one, server],
+      [two, agent],
+    ] as const) {
+      const next = nextStart(input, node)
+      const known = [...Object.keys(intended), ...GENERATED[role].split(/\s+/)]
+      const added = Object.keys(next).filter((flag) => !known.includes(flag))
+      const lost = silentLosses(input, intended, next)
+      // Nothing is pending if the files, as the agent reads them, give what the Node shows.
+      expect({ seed, node, lost, added, pending }).toEqual({
+        seed,
+        node,
+        lost: [],
+        added: [],
+        pending: undefined,
+      })
+    }
+    const [advertised] = server.intended['node-external-ip'] ?? [one.ip]
+    expect([seed, nextStart(input, 'one')['advertise-address']]).toEqual([seed, [advertised]])
+  }
+})
