@@ -21,6 +21,7 @@ catalog:
   '@peculiar/x509': 2.2.0
   '@redocly/openapi-core': 1.34.25
   '@types/better-sqlite3': 9.6.0
+  '@types/js-yaml': 4.0.9
   '@types/node': 24.19.2
   '@types/ws': 8.18.2
   '@vitest/coverage-v8': 5.1.0
@@ -30,6 +31,7 @@ catalog:
   esbuild: 0.28.2
   fastify: 5.12.8
   fastify-type-provider-zod: 7.0.0
+  js-yaml: 4.3.3
   kysely: 0.29.9
   listr2: 11.4.0
   node-cron: 4.6.0

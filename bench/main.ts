@@ -9,6 +9,7 @@ import { measureFirewall } from './firewall.ts'
 import { measureFlushed } from './flushed.ts'
 import { measureGrown } from './grown.ts'
 import { measureHistory } from './history.ts'
+import { measureInput } from './input.ts'
 import { measurePage } from './page.ts'
 import { measurePaths } from './paths.ts'
 import { measurePlanner } from './planner.ts'
@@ -31,6 +32,7 @@ const BENCHES = [
   { name: 'flushed', takes: '2 min', measure: measureFlushed },
   { name: 'grown', takes: '4 min', measure: measureGrown },
   { name: 'history', takes: '5 min', measure: measureHistory },
+  { name: 'input', takes: '1 min', measure: measureInput },
   { name: 'page', takes: '6 min', measure: measurePage },
   { name: 'paths', takes: '1 min', measure: measurePaths },
   { name: 'planner', takes: 'seconds', measure: measurePlanner },

@@ -86,6 +86,16 @@ test('a coordinator bundle opens SQLite by the binding that lies beside it', asy
   expect(JSON.parse(stdout)).toEqual({ sqlite: { one: 1 }, x509: 'function' })
 })
 
+test('a coordinator bundle parses a large spec in the worker thread that it has inside', async () => {
+  const file = await made(
+    'coordinator',
+    `import { createSpecThread } from './loop/spec-thread.ts'
+     const { faults } = await createSpecThread().parse('#'.repeat(5000) + '\\na: 1\\na: 2')
+     console.log(faults[0].reason)`,
+  )
+  expect((await run(process.execPath, [file], { cwd: folder })).stdout).toBe('this key is used twice\n')
+})
+
 test('a coordinator bundle has nothing that only a tool of the workspace brings along', async () => {
   const file = join(folder, 'whole-coordinator.mjs')
   await bundle({ program: 'coordinator', outFile: file, version: '9.8.7' })

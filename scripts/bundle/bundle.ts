@@ -60,6 +60,22 @@ const ESM_HEAD =
   "import { createRequire as __createRequire } from 'node:module'; import { fileURLToPath as __toPath } from 'node:url'; " +
   "const require = __createRequire(import.meta.url); const __filename = __toPath(import.meta.url); const __dirname = __toPath(new URL('.', import.meta.url));"
 
+/** The code of the coordinator's worker thread. It is a string inside the bundle, which so stays one file. */
+const specWorker = async (): Promise<Record<string, string>> => {
+  const { outputFiles } = await build({
+    entryPoints: [join(root, 'packages/coordinator/src/loop/spec-worker.ts')],
+    write: false,
+    bundle: true,
+    format: 'cjs',
+    platform: 'node',
+    target: 'node24',
+    minify: true,
+    legalComments: 'none',
+    logLevel: 'error',
+  })
+  return { BUNDLED_SPEC_WORKER: JSON.stringify(outputFiles[0]?.text) }
+}
+
 /** Bundles a program with all its dependencies into one file; throws with esbuild's messages where it cannot. */
 export const bundle = async ({ program, outFile, version, stdin }: BundleOptions): Promise<void> => {
   const [shape, head] =
@@ -83,6 +99,7 @@ export const bundle = async ({ program, outFile, version, stdin }: BundleOptions
     define: {
       ...shape.define,
       ...(program === 'agent' ? AGENT_DEFINE : {}),
+      ...(program === 'coordinator' ? await specWorker() : {}),
       // ws would look for these native add-ons at start; with the variables set it does not even ask
       'process.env.WS_NO_BUFFER_UTIL': '"1"',
       'process.env.WS_NO_UTF_8_VALIDATE': '"1"',

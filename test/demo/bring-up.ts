@@ -23,7 +23,7 @@ export const bringUp = async (stage: Stage): Promise<void> => {
   await applyExample(stage, { file: 'small.yaml', takes: 'from two bare hosts to a cluster' })
   title('drover status')
   print(await drover.must(['status']))
-  title('drover kubeconfig home > home.yaml; kubectl --kubeconfig home.yaml get nodes')
+  title('drover kubeconfig home > home.kubeconfig; kubectl --kubeconfig home.kubeconfig get nodes')
   await fetchKubeconfig(stage)
   print(await kubectl(stage, 'get', 'nodes'))
 }

@@ -27,7 +27,7 @@ export const loseServer = async (stage: Stage): Promise<void> => {
   const through = servers.find((server) => server !== leader)
   if (through === undefined) throw new Error('this chapter needs more than one server')
   title(
-    `drover kubeconfig home --server ${through.name} > home.yaml; then ${leader.name}, the etcd leader, loses power`,
+    `drover kubeconfig home --server ${through.name} > home.kubeconfig; then ${leader.name}, the etcd leader, loses power`,
   )
   await fetchKubeconfig(stage, through)
   await leader.powerCut()

@@ -56,7 +56,7 @@ export const kubectl = async ({ drover, k3s }: Stage, ...args: readonly string[]
 }
 
 /** Where the demo's kubeconfig lies. */
-export const kubeconfigOf = (drover: DroverLab): string => join(drover.place, 'home.yaml')
+export const kubeconfigOf = (drover: DroverLab): string => join(drover.place, 'home.kubeconfig')
 
 /** Fetches the kubeconfig; through one server alone where it is named. */
 export const fetchKubeconfig = async ({ drover, clock }: Stage, through?: Host): Promise<void> => {

@@ -75,6 +75,17 @@ describe.skipIf(hasNoBrowser())('the web page, by keyboard alone', { timeout: 12
     await sees(page, /^This plan adds 1 server and removes 1 server/)
   })
 
+  it('suggests an unused name for a new cluster, and refuses one that exists', async () => {
+    await visit('/new', /Take over/)
+    expect(await inPage(page, "document.querySelector('textarea').value")).toMatch(/^cluster: home-2\n/)
+    await page.focus('textarea')
+    await inPage(page, "document.querySelector('textarea').select()")
+    await page.keyboard.sendCharacter(THREE)
+    await press(page, /Plan this cluster/)
+    await sees(page, /Cluster home exists already. Choose another name, such as home-2/, 'main')
+    expect(page.url()).toBe(`${site.url}/new`)
+  })
+
   it('reads one stream for two tabs, outlives the tab that reads it, and a coordinator that is away', async () => {
     await sees(page, /node-6/, 'main')
     await site.enrol(7)

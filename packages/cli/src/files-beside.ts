@@ -1,5 +1,6 @@
-import { readFileSync } from 'node:fs'
+import { readFileSync, statSync } from 'node:fs'
 import { resolve } from 'node:path'
+import { MANIFEST_TOO_LONG, MAX_MANIFEST, MAX_SPEC_REQUEST } from '@drover/protocol'
 import { decodeText } from '@drover/protocol/node'
 import { isMap, isSeq, parseDocument } from 'yaml'
 import { CliError } from './cli-error.ts'
@@ -17,15 +18,32 @@ const namesIn = (text: string): readonly string[] => {
   })
 }
 
+/** UTF-8 takes up to three bytes for one unit of a string. */
+const MAX_BYTES = 3 * MAX_MANIFEST + 3
+
 const read = (folder: string, name: string): string => {
+  const path = resolve(folder, name)
+  const subject = `${name}, which the spec names as a manifest`
   try {
-    return decodeText(readFileSync(resolve(folder, name)))
+    const stats = statSync(path)
+    if (!stats.isFile()) throw new CliError(2, `${subject}, isn't a file`)
+    const text = stats.size > MAX_BYTES ? null : decodeText(readFileSync(path))
+    if (text !== null && text.length <= MAX_MANIFEST) return text
+    throw new CliError(2, `${name} (${String(Math.ceil(stats.size / 1024))} KiB) ${MANIFEST_TOO_LONG}`)
   } catch (error) {
-    const code = (error as NodeJS.ErrnoException).code ?? String(error)
-    throw new CliError(2, `can't read ${name}, which the spec names as a manifest: ${code}`)
+    if (error instanceof CliError) throw error
+    throw new CliError(2, `can't read ${subject}: ${(error as NodeJS.ErrnoException).code ?? String(error)}`)
   }
 }
 
 /** The files that the add-ons of a spec name, from its own folder, by the name as it stands there. */
-export const filesBeside = (text: string, folder: string): Readonly<Record<string, string>> =>
-  Object.fromEntries(namesIn(text).map((name) => [name, read(folder, name)]))
+export const filesBeside = (text: string, folder: string): Readonly<Record<string, string>> => {
+  const names = [...new Set(namesIn(text))]
+  const files = Object.fromEntries(names.map((name) => [name, read(folder, name)]))
+  if (names.length > 0 && Buffer.byteLength(JSON.stringify({ spec: text, files })) > MAX_SPEC_REQUEST)
+    throw new CliError(
+      2,
+      `the spec and its manifests (${names.join(', ')}) are larger than 1 MiB together: install some of them with a HelmChart object or kubectl`,
+    )
+  return files
+}

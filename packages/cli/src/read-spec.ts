@@ -18,6 +18,8 @@ export const readSpec = async (
 ): Promise<{ readonly text: string; readonly cluster: string; readonly folder: string }> => {
   const text = file === '-' ? await io.readInput() : readFile(file)
   if (text.trim() === '') throw new CliError(2, `${file === '-' ? 'standard input' : file} is empty`)
+  if (text.length > LARGEST)
+    throw new CliError(2, 'standard input is too long: a spec can have 256 KiB at most')
   const folder = file === '-' ? '.' : dirname(file)
   return { text, cluster: nameIn(text) ?? nameIn(plainText(text)) ?? 'unnamed', folder }
 }

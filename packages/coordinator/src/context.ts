@@ -7,6 +7,7 @@ import type { Questions } from './intake/questions.ts'
 import type { Log } from './log.ts'
 import type { ReleaseChannels } from './loop/release-channels.ts'
 import type { ReleaseSums } from './loop/release-sums.ts'
+import type { SpecThread } from './loop/spec-thread.ts'
 import type { CopyStore } from './copies/copy-store.ts'
 import type { Uploads } from './copies/uploads.ts'
 import type { CoordinatorPlace } from './core/planner/settle/settle-input.ts'
@@ -40,6 +41,7 @@ export type Context = {
   readonly releases: ReleaseSums
   /** Who says which release `stable` or `v1.36` is now. */
   readonly channels: ReleaseChannels
+  readonly specThread: SpecThread
   readonly log: Log
   /** Where this coordinator is, so that no firewall shuts it off and it may bear witness. */
   readonly place: CoordinatorPlace

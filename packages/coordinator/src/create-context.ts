@@ -17,6 +17,7 @@ import { createLoop, type Loop } from './loop/loop.ts'
 import { channelBaseOf, createReleaseChannels } from './loop/release-channels.ts'
 import { createReleaseSums } from './loop/release-sums.ts'
 import { loadRestore } from './loop/restore-hold.ts'
+import { createSpecThread } from './loop/spec-thread.ts'
 import { openDatabase } from './open-database.ts'
 import { openRemovals, type Removals } from './removals.ts'
 import { readRemoved, removeAgain } from './store/removed.ts'
@@ -105,6 +106,7 @@ export const createContext = async (options: StartOptions): Promise<OpenedContex
     assets: readAssets(options.assetsFolder),
     releases: createReleaseSums({ base: settings.releaseBase ?? RELEASES, now, proxies }),
     channels: createReleaseChannels({ base: channelBaseOf(settings), now, proxies }),
+    specThread: createSpecThread(),
     questions: new Map(),
     uploads: createUploads(),
     turn: createTurn(),

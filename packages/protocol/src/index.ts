@@ -217,7 +217,13 @@ export {
   readManifest,
   writeManifest,
 } from './k3s/manifest.ts'
-export { type AddonSpec, AddonSpecSchema } from './resources/addon-spec.ts'
+export {
+  type AddonSpec,
+  AddonSpecSchema,
+  MANIFEST_TOO_LONG,
+  MAX_MANIFEST,
+  MAX_SPEC_REQUEST,
+} from './resources/addon-spec.ts'
 export { textDigest } from './text/text-digest.ts'
 export { DRAINED_LABEL } from './k3s/drained-label.ts'
 export {

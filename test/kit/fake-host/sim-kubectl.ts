@@ -82,12 +82,13 @@ const changeNode = (world: SimWorld, [verb, ...words]: readonly string[]): RunRe
   if (verb === 'drain') return drain(world, node, words.includes('--disable-eviction'))
   if (verb === 'label') return label(world, node, change)
   if (verb === 'patch') return patch(world, node, more)
-  setCordon(world, node, false)
-  return ran(0, `node/${node} uncordoned\n`)
+  setCordon(world, node, verb === 'cordon')
+  return ran(0, `node/${node} ${verb ?? ''}ed\n`)
 }
 
 /** What the API of a simulated host answers to its administrator. */
 export const askApi = (root: string, url: string): LoopbackAnswer => {
+  if (url.includes('/apis/longhorn.io/')) return { status: 404, body: '404 page not found\n' }
   const [, node] = /\/api\/v1\/nodes\/([^/]+)$/.exec(url) ?? []
   if (node === undefined) return { status: 200, body: 'ok' }
   const { nodes, marked, patched } = readWorld(root)

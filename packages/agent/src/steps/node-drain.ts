@@ -5,6 +5,7 @@ import { HELD_QUERIES, readFullBudgets, readPods, sayForced, sayHeld } from '../
 import type { HostWriter } from '../host/host.ts'
 import type { RunResult } from '../host/tools.ts'
 import { checkNode } from './pieces/check-node.ts'
+import { endEviction, evictReplicas, readLastReplicas } from './pieces/evict-replicas.ts'
 import { markNode, openNode } from './pieces/node-mark.ts'
 import type { StepContext, StepModule } from './step.ts'
 
@@ -32,7 +33,7 @@ type Held = { readonly waits: string; readonly forced: string }
 const waitsFor = async (host: HostWriter, node: string, ran: RunResult): Promise<Held> => {
   const { alone, held } = readDrain(ran.stderr)
   const pods = alone.length + held.length === 0 ? [] : await podsOn(host, node)
-  const forced = sayForced(pods)
+  const forced = pods.length === 0 ? '' : sayForced(pods, await readLastReplicas(host, node))
   if (alone.length > 0) {
     throw new DroverError(
       'node.drain',
@@ -54,10 +55,9 @@ const NotesSchema = z.strictObject({ cordoned: z.boolean() })
 /** Deletes pods where a person has said so, instead of asking their budgets; they may end as always. */
 const FORCE = ['--force', '--disable-eviction']
 
-const apply = async (host: HostWriter, context: Context, notes: unknown): Promise<{ seconds: number }> => {
-  const began = context.elapsed()
-  const { node, returns, force } = context.params
-  if (returns === true && !NotesSchema.parse(notes).cordoned) await markNode(host, node)
+/** Evicts the pods, and returns the seconds since `began`. */
+const evictPods = async (host: HostWriter, context: Context, began: number): Promise<number> => {
+  const { node, force } = context.params
   for (;;) {
     const ran = await host.kube.kubectl(
       [
@@ -71,7 +71,7 @@ const apply = async (host: HostWriter, context: Context, notes: unknown): Promis
       TRY_S * 1000 + ROOM,
     )
     const ms = context.elapsed() - began
-    if (ran.code === 0) return { seconds: Math.round(ms / 1000) }
+    if (ran.code === 0) return Math.round(ms / 1000)
     const { waits, forced } = await waitsFor(host, node, ran)
     if (context.signal.aborted || ms >= GIVE_UP)
       throw new DroverError(
@@ -84,6 +84,21 @@ const apply = async (host: HostWriter, context: Context, notes: unknown): Promis
   }
 }
 
+const apply = async (host: HostWriter, context: Context, notes: unknown): Promise<{ seconds: number }> => {
+  const began = context.elapsed()
+  const { node, returns } = context.params
+  if (returns === true) {
+    if (!NotesSchema.parse(notes).cordoned) await markNode(host, node)
+    return { seconds: await evictPods(host, context, began) }
+  }
+  // Force deletes pods, never the last replica of a volume.
+  await evictReplicas(host, context, began + GIVE_UP)
+  const seconds = await evictPods(host, context, began)
+  // Otherwise a host that joins under this name would get no replicas.
+  await endEviction(host, node)
+  return { seconds }
+}
+
 const verify: StepModule<'node.drain'>['verify'] = async (host, { params }, receipt) => {
   const node = await host.kube.node(params.node)
   if (node === null || node.is === 'open')
@@ -93,6 +108,7 @@ const verify: StepModule<'node.drain'>['verify'] = async (host, { params }, rece
 
 /** Has a Node that was drained in vain take pods again, unless somebody else had cordoned it. */
 const uncordon = async (host: HostWriter, { params }: Context, notes: unknown): Promise<void> => {
+  if (params.returns !== true) await endEviction(host, params.node)
   if (NotesSchema.parse(notes).cordoned || (await host.kube.node(params.node))?.is === 'absent') return
   await openNode(host, params.node)
 }

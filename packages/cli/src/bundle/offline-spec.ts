@@ -1,12 +1,24 @@
 import { type AddonSpec, AddonSpecSchema, K3sVersionSchema, plainText } from '@drover/protocol'
-import { type Document, isMap, isSeq, parseDocument, type YAMLMap, type YAMLSeq } from 'yaml'
+import { type Document, isMap, isSeq, parseDocument, visit, type YAMLMap, type YAMLSeq } from 'yaml'
 import * as z from 'zod'
 import { CliError } from '../cli-error.ts'
 import type { ReleaseFile } from './release-files.ts'
 
+/** The library's own check compares each key with every other. */
+const duplicateKeyIn = (document: Document): { readonly message: string } | undefined => {
+  let found: string | undefined
+  visit(document, {
+    Map: (_key, { items }) => {
+      const seen = new Set<string>()
+      found ??= items.map(({ key }) => String(key)).find((key) => seen.size === seen.add(key).size)
+    },
+  })
+  return found === undefined ? undefined : { message: `the key ${found} is used twice` }
+}
+
 const documentOf = (text: string): Document => {
-  const document = parseDocument(plainText(text), { prettyErrors: false })
-  const [fault] = document.errors
+  const document = parseDocument(plainText(text), { prettyErrors: false, uniqueKeys: false })
+  const fault = document.errors[0] ?? duplicateKeyIn(document)
   if (fault !== undefined || !isMap(document.contents))
     throw new CliError(2, `the spec can't be read: ${fault?.message ?? 'it has no fields'}`, {
       remedy: 'drover plan -f SPEC says where.',

@@ -57,7 +57,7 @@ export const kubeconfig: CliCommand = (program, io) => {
     )
     .addHelpText(
       'after',
-      '\nExample: drover kubeconfig home > home.yaml && kubectl --kubeconfig home.yaml get nodes',
+      '\nExample: drover kubeconfig home > home.kubeconfig && kubectl --kubeconfig home.kubeconfig get nodes',
     )
     .action(async (name: string, options: Options) => {
       const client = io.client()

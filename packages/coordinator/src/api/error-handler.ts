@@ -24,7 +24,7 @@ export const UNDECLARED = "a route answered with an error that it doesn't declar
  */
 export const useErrorHandler = (app: FastifyInstance, log: Log): void => {
   app.setErrorHandler((error: unknown, request, reply) => {
-    const known = error instanceof DroverError ? error : translate(error)
+    const known = error instanceof DroverError ? error : translate(error, request)
     if (ERRORS[known.code].status >= 500) log.error({ requestId: request.id, error }, 'request failed')
     const { errors } = request.routeOptions.config
     if (errors !== undefined && !request.is404 && !errors.includes(known.code))
@@ -54,9 +54,11 @@ type Issue = {
   readonly params?: { readonly keys?: readonly string[] }
 }
 
-const translate = (error: unknown): DroverError => {
+const translate = (error: unknown, request: FastifyRequest): DroverError => {
   const { code, validation } = error as { readonly code?: unknown; readonly validation?: readonly Issue[] }
   if (validation !== undefined) return new DroverError('request.invalid', invalid(validation[0] ?? {}))
+  if (code === 'FST_ERR_CTP_BODY_TOO_LARGE' && request.routeOptions.config.route?.takesSpec === true)
+    return new DroverError('request.too-large', 'the spec and its manifests together are larger than 1 MiB')
   const known = isDiskFault(error) ? FULL : typeof code === 'string' ? BY_CODE[code] : undefined
   if (known !== undefined) return new DroverError(known[0], known[1], { cause: error })
   return new DroverError('internal', 'something went wrong in the coordinator', { cause: error })

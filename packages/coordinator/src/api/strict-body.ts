@@ -3,6 +3,8 @@ import { DroverError, parseStrictJson, STRICT_JSON_LIMITS } from '@drover/protoc
 import { decodeText, fromUtf8 } from '@drover/protocol/node'
 
 const LIMITS = { ...STRICT_JSON_LIMITS, string: 300_000 }
+/** The route's schema limits a spec and its files, because it can name the one that is too long. */
+const SPEC_LIMITS = { ...STRICT_JSON_LIMITS, string: Infinity }
 const YAML = /^(?:application|text)\/(?:x-)?yaml(?: ?; ?charset="?utf-8"?)?$/i
 const MEDIA = /^application\/json(?: ?; ?charset="?utf-8"?)?$/i
 
@@ -16,7 +18,8 @@ export const useStrictJson = (app: FastifyInstance): void => {
     if (!MEDIA.test(request.headers['content-type'] ?? ''))
       return done(new DroverError('request.media', 'the body must be application/json in UTF-8'))
     const text = fromUtf8(body as Buffer)
-    const read = text === null ? { ok: false as const, reason: 'not UTF-8' } : parseStrictJson(text, LIMITS)
+    const limits = request.routeOptions.config.route?.takesSpec === true ? SPEC_LIMITS : LIMITS
+    const read = text === null ? { ok: false as const, reason: 'not UTF-8' } : parseStrictJson(text, limits)
     if (read.ok) done(null, read.value)
     else done(new DroverError('request.json', `the body isn't strict JSON: ${read.reason}`))
   })

@@ -1,6 +1,6 @@
 import type { ClusterSpec, HostId } from '@drover/protocol'
 import type { Context } from '../context.ts'
-import { type Among, draftMembers } from './make-forecast.ts'
+import { type Among, draft, draftMembers } from './make-forecast.ts'
 import { hearServers } from './hear-servers.ts'
 import { waitUntil } from './wait-until.ts'
 
@@ -26,9 +26,22 @@ export const askToLook = async (context: Context, ids: readonly HostId[]): Promi
  */
 export const lookAgain = async (context: Context, spec: ClusterSpec, among?: Among): Promise<void> =>
   void (await Promise.all([
-    lookAgainAt(context, draftMembers(context, spec, among)),
+    lookAgainAt(context, [...draftMembers(context, spec, among), ...replicaReporters(context, spec, among)]),
     hearServers(context, spec.cluster),
   ]))
+
+/** The servers, where a host would leave a cluster with Longhorn: they report where its replicas are. */
+const replicaReporters = (context: Context, spec: ClusterSpec, among?: Among): readonly HostId[] => {
+  const { clusters, hosts } = context.world
+  const cluster = clusters.get(spec.cluster)
+  if (cluster === undefined) return []
+  const { roles } = cluster.settled
+  const servers = (Object.keys(roles) as HostId[]).filter((id) => roles[id] === 'server')
+  const hasLonghorn =
+    cluster.spec.addons?.some(({ name }) => name === 'longhorn') === true ||
+    servers.some((id) => hosts.get(id)?.inventory.sections.state?.traits?.longhornVolumes !== undefined)
+  return hasLonghorn && (draft(context, spec, among).leaving ?? []).length > 0 ? servers : []
+}
 
 const seenAt = ({ world }: Context, id: HostId): number => world.hosts.get(id)?.inventory.seenAt['state'] ?? 0
 

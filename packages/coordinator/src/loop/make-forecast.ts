@@ -109,6 +109,7 @@ export const makeForecast = async (
 ): Promise<StoredForecast> => {
   const base = about.base ?? context.world.clusters.get(about.spec.cluster)
   const { input, settled, runnersUp, findings } = await settleNow(context, about, previous)
+  await context.specThread.renderCharts({ spec: about.spec, settled })
   return store(context, forecast({ ...input, settled }, { runnersUp, findings }), { by: about.by, base })
 }
 

@@ -1,5 +1,5 @@
 import type { Context } from '../context.ts'
-import { type ParsedSpec, parseSpec } from '../core/spec/parse-spec.ts'
+import type { ParsedSpec } from '../core/spec/parse-spec.ts'
 import {
   asksUpstream,
   chooseRelease,
@@ -19,9 +19,9 @@ export const readSpec = async (
   text: string,
   { upgrade, files }: { readonly upgrade: boolean; readonly files?: SpecFiles | undefined },
 ): Promise<ParsedSpec> => {
-  const parsed = parseSpec(text, null, files)
+  const parsed = await context.specThread.parse(text, null, files)
   if (parsed.spec !== null || parsed.asked === undefined) return parsed
-  return parseSpec(text, await findRelease(context, parsed.asked, upgrade), files)
+  return context.specThread.parse(text, await findRelease(context, parsed.asked, upgrade), files)
 }
 
 const findRelease = async (context: Context, asked: ReleaseAsked, upgrade: boolean): Promise<Release> => {

@@ -1,5 +1,6 @@
 import { useRef, useState } from 'preact/hooks'
 import type { Fault, SpecText } from '@drover/protocol'
+import { clusterNameIn, nameConflict } from '../cluster-names.ts'
 import type { Refusal } from '../live/api.ts'
 import { Act, useRight } from './act.tsx'
 import { Tick, useField } from './field.tsx'
@@ -10,12 +11,12 @@ type Props = {
   readonly spec: Pick<SpecText, 'text' | 'files'>
   readonly cluster?: string
   readonly adopts?: boolean
+  /** Names that the spec must not have. */
+  readonly taken?: readonly string[]
 }
 
-const nameIn = (text: string): string => /^cluster:\s*["']?([\w-]+)/m.exec(text)?.[1] ?? 'unnamed'
-
 /** A spec that can be edited and planned; errors lead to their line. */
-export const SpecEditor = ({ spec, cluster, adopts = false }: Props) => {
+export const SpecEditor = ({ spec, cluster, adopts = false, taken = [] }: Props) => {
   const [text, field, mayEdit] = [useField(spec.text), useRef<HTMLTextAreaElement>(null), useRight('operate')]
   const [faults, setFaults] = useState<readonly Fault[]>([])
   const [upgrades, setUpgrades] = useState(false)
@@ -31,8 +32,9 @@ export const SpecEditor = ({ spec, cluster, adopts = false }: Props) => {
     return found.length > 0
   }
   const query = { adopt: adopts ? 'yes' : 'no', upgrade: upgrades ? 'yes' : 'no' } as const
+  const name = cluster ?? clusterNameIn(text.value)
   const ask = {
-    params: { name: cluster ?? nameIn(text.value) },
+    params: { name },
     query,
     body: { spec: text.value, files: spec.files },
   }
@@ -70,7 +72,13 @@ export const SpecEditor = ({ spec, cluster, adopts = false }: Props) => {
         </Tick>
       )}
       <p class="does">
-        <Act first route="cluster.forecast" ask={ask} onRefused={onRefused}>
+        <Act
+          first
+          route="cluster.forecast"
+          ask={ask}
+          onRefused={onRefused}
+          whyNot={nameConflict(name, taken)}
+        >
           {cluster === undefined ? 'Plan this cluster' : 'Plan this change'}
         </Act>
         <span class="soft">

@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks'
 import { byName } from '@drover/protocol/say'
+import { clusterNameIn, nameConflict, unusedName } from '../cluster-names.ts'
 import { useAnswer, usePage } from '../live/page.ts'
 import { Act } from '../parts/act.tsx'
 import { Answer, Missing } from '../parts/answer.tsx'
@@ -7,10 +8,10 @@ import { useField } from '../parts/field.tsx'
 import { Part } from '../parts/part.tsx'
 import { SpecEditor } from '../parts/spec-editor.tsx'
 
-const starter = (free: readonly string[]): string => {
+const starter = (name: string, free: readonly string[]): string => {
   const servers = free.length >= 3 ? 3 : 1
   const agents = free.slice(servers, servers + 9)
-  return `cluster: home
+  return `cluster: ${name}
 k3s:
   version: stable
 servers:
@@ -18,8 +19,10 @@ servers:
 ${agents.length === 0 ? '' : `agents:\n  names: [${agents.join(', ')}]\n`}`
 }
 
-const Adopt = ({ onSpec }: { readonly onSpec: (text: string) => void }) => {
-  const [name, hosts] = [useField('home'), useField()]
+type AdoptProps = { readonly taken: readonly string[]; readonly onSpec: (text: string) => void }
+
+const Adopt = ({ taken, onSpec }: AdoptProps) => {
+  const [name, hosts] = [useField(unusedName(taken)), useField()]
   const from = hosts.value.split(/[\s,]+/).filter(Boolean)
   return (
     <Part title="Take over">
@@ -36,7 +39,7 @@ const Adopt = ({ onSpec }: { readonly onSpec: (text: string) => void }) => {
             route="cluster.adopt"
             ask={{ params: { name: name.value }, body: { from } }}
             onDone={({ spec }) => onSpec(spec)}
-            whyNot={from.length === 0 && 'Name its hosts first.'}
+            whyNot={from.length === 0 ? 'Name its hosts first.' : nameConflict(name.value, taken)}
           >
             Write the spec
           </Act>
@@ -59,22 +62,24 @@ export const NewCluster = () => {
     .map(({ name }) => name)
     .toSorted(byName)
   if (id !== null && earlier.value === null) return <Missing refusal={earlier.refusal} />
+  // The spec of an earlier plan may be for a cluster that exists.
+  const own = earlier.value === null ? null : clusterNameIn(earlier.value.text)
+  const taken = live.clusters.map(({ name }) => name).filter((name) => name !== own)
   return (
     <>
       <Answer
         sentence="Describe the cluster you want."
-        lines={[
-          'Three servers can lose one; agents only run pods. A spec with the name of a cluster that exists changes that cluster.',
-        ]}
+        lines={['Three servers can lose one; agents only run pods.']}
       />
       <Part title="Spec">
         <SpecEditor
           key={found}
-          spec={earlier.value ?? { text: found || starter(free), files: {} }}
+          spec={earlier.value ?? { text: found || starter(unusedName(taken), free), files: {} }}
           adopts={found !== ''}
+          taken={taken}
         />
       </Part>
-      {id === null && free.length > 0 && <Adopt onSpec={setFound} />}
+      {id === null && free.length > 0 && <Adopt taken={taken} onSpec={setFound} />}
     </>
   )
 }

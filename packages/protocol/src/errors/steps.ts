@@ -242,6 +242,14 @@ export const STEP_ERRORS = {
     remedy:
       'The message names them and the PodDisruptionBudgets that hold them: run more replicas elsewhere or relax the budget, then run `drover retry RUN`. To delete these pods anyway, run `drover retry RUN --force-drain HOST`.',
   },
+  'node.last-replica': {
+    status: 409,
+    retryable: false,
+    cause:
+      'A host that is leaving has the last healthy replica of a Longhorn volume, so it stays in the cluster.',
+    remedy:
+      "Watch Longhorn rebuild it with `kubectl get replicas.longhorn.io -A`, then run `drover retry RUN`. If no new replica appears, give another host enough free disk space, or delete the volume if you don't need it.",
+  },
   'node.delete': {
     status: 409,
     retryable: true,

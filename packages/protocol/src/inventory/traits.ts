@@ -111,6 +111,19 @@ export const HostTraitsSchema = z.strictObject({
     .strictObject({ count: z.int().min(0), names: z.array(place).max(32) })
     .describe("volumes with data that is on the host's own disk alone, the first of them by claim")
     .optional(),
+  longhornVolumes: z
+    .array(
+      z.strictObject({
+        nodes: z.array(z.string().max(253)).min(1).max(8),
+        count: z.int().min(1),
+        names: z.array(place).max(5),
+      }),
+    )
+    .max(64)
+    .describe(
+      "Longhorn's volumes by the Nodes that have their healthy replicas, as a server of the cluster sees them",
+    )
+    .optional(),
 })
 /** See {@link HostTraitsSchema}. */
 export type HostTraits = z.infer<typeof HostTraitsSchema>

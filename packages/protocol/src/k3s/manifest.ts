@@ -19,6 +19,9 @@ export const manifestPath = (name: string): string => `${MANIFESTS}/${addonName(
 export const manifestNameOf = (file: string): string | null =>
   /^drover-([a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?)\.yaml$/.exec(file)?.[1] ?? null
 
+/** How many charts and pods a host watches for one file. */
+const MAX_WATCHED = { charts: 64, pods: 256 } as const
+
 const place = z.string().max(320)
 
 /**
@@ -26,7 +29,10 @@ const place = z.string().max(320)
  * namespace and the beginning of their names.
  */
 const WatchSchema = z.lazy(() =>
-  z.strictObject({ charts: z.array(place).max(64), pods: z.array(place).max(256) }),
+  z.strictObject({
+    charts: z.array(place).max(MAX_WATCHED.charts),
+    pods: z.array(place).max(MAX_WATCHED.pods),
+  }),
 )
 /** See {@link WatchSchema}. */
 export type ManifestWatch = Readonly<z.infer<typeof WatchSchema>>
@@ -42,7 +48,11 @@ const digestOf = ({ charts, pods }: ManifestWatch, rest: string): string =>
 /** A file with what is to be looked at in its first line, beside the digest by which a change is noticed. */
 export const writeManifest = (watch: ManifestWatch, body: string): string => {
   const rest = `${NOTE}${body}`
-  const head = { charts: [...watch.charts], pods: [...watch.pods], sha256: digestOf(watch, rest) }
+  const watched = {
+    charts: watch.charts.slice(0, MAX_WATCHED.charts),
+    pods: watch.pods.slice(0, MAX_WATCHED.pods),
+  }
+  const head = { ...watched, sha256: digestOf(watched, rest) }
   return `${MARK}${canonicalJson(head)}\n${rest}`
 }
 

@@ -2,6 +2,15 @@ import * as z from 'zod'
 import { NameSchema } from '../ids.ts'
 import { type Json, JsonSchema } from '../json.ts'
 
+/** The longest manifest, in characters. */
+export const MAX_MANIFEST = 524_288
+/** The largest request with a spec and its files, in bytes. */
+export const MAX_SPEC_REQUEST = 1_048_576
+
+/** What is wrong with a manifest over the limit, and what to do about it. */
+export const MANIFEST_TOO_LONG =
+  'is larger than 512 KiB, the limit for a manifest: split it into two add-ons, or install it with a HelmChart object or kubectl'
+
 /** Any JSON; the API's description has no place for a schema that refers to itself. */
 const ValueSchema = z
   .unknown()
@@ -46,7 +55,7 @@ export const AddonSpecSchema = z.strictObject({
   manifest: z
     .string()
     .min(1)
-    .max(524_288)
+    .max(MAX_MANIFEST)
     .optional()
     .describe('the Kubernetes objects that it consists of, as YAML'),
 })

@@ -7,6 +7,7 @@ import { SaidSchema } from '../said.ts'
 import { ClusterSpecSchema } from './cluster-spec.ts'
 import { EtcdShownSchema } from './etcd-shown.ts'
 import { FindingSchema, WaitSchema } from './forecast.ts'
+import { MANIFEST_TOO_LONG, MAX_MANIFEST } from './addon-spec.ts'
 
 /** A cluster as shown. */
 export const ClusterSchema = z
@@ -87,7 +88,7 @@ export type Cluster = z.infer<typeof ClusterSchema>
 export const ForecastBodySchema = z.strictObject({
   spec: z.string().max(1_000_000),
   files: z
-    .record(z.string().max(300), z.string().max(524_288))
+    .record(z.string().max(300), z.string().max(MAX_MANIFEST, MANIFEST_TOO_LONG))
     .optional()
     .describe('contents of the files that addons[].manifest names, by that name'),
 })

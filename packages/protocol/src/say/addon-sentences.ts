@@ -32,6 +32,10 @@ export const ADDON_SENTENCES = {
     '{host} has only {gb} GiB free for volumes, and Longhorn leaves a quarter of each disk unused',
   'finding.longhorn-multipath':
     "multipathd on {host} can take the disks of Longhorn's volumes, which then can't be mounted",
+  'finding.longhorn-evicts':
+    'these Longhorn volumes have healthy replicas only on {hosts}: {volumes}. The drain waits until Longhorn has rebuilt them on another host',
+  'finding.longhorn-loses':
+    "the cluster loses these Longhorn volumes: {volumes}. They have healthy replicas only on {hosts}, and Drover can't evict replicas from a Node that is cordoned or not Ready",
   'finding.longhorn-leaves':
     'Longhorn is removed, and all its volumes with it; it refuses that until you confirm it there',
 } as const

@@ -174,6 +174,9 @@ export const NEXT_STEPS: Readonly<Record<FindingCode, string>> = {
   'finding.longhorn-room': 'mount a larger disk with ext4 or XFS at /var/lib/longhorn on {host}',
   'finding.longhorn-multipath':
     'run this on {host} if no disk there has several paths: sudo systemctl disable --now multipathd.socket multipathd',
+  'finding.longhorn-evicts': 'make sure that a host that stays has enough free disk space for them',
+  'finding.longhorn-loses':
+    "to keep them, get {hosts} Ready and uncordoned, and plan again; otherwise restore them from Longhorn's backups",
   'finding.longhorn-leaves': `back up what you need, then run: kubectl -n longhorn-system patch settings.longhorn.io deleting-confirmation-flag --type merge -p '{"value":"true"}'`,
   'finding.cidr-small': 'choose a larger range for {field}',
   'finding.same-address': 'give one of them another address, or set network.node to another network',

@@ -147,7 +147,8 @@ export const guards = ({ name, selector }: FullBudget, pod: EvictedPod): boolean
 /** So many names stand in a sentence. */
 const SHOWN = 10
 
-const listOf = (names: readonly string[]): string =>
+/** The first names, and how many more there are. */
+export const listOf = (names: readonly string[]): string =>
   names.length <= SHOWN
     ? names.join(', ')
     : `${names.slice(0, SHOWN).join(', ')} and ${String(names.length - SHOWN)} more`
@@ -167,12 +168,30 @@ export const sayHeld = (
   return found.length === 0 ? `a PodDisruptionBudget holds ${listOf(held)}` : found.join('; ')
 }
 
-/** What deleting the pods without regard to budgets would do; nothing where none is known. */
-export const sayForced = (pods: readonly EvictedPod[]): string => {
+const replicaWarning = (volumes: readonly string[] | null): readonly string[] => {
+  if (volumes === null) return ["it isn't known whether the host has the last replica of a Longhorn volume"]
+  return volumes.length === 0
+    ? []
+    : [
+        `these Longhorn volumes would go offline, because their last healthy replica is on the host: ${listOf(volumes)}`,
+      ]
+}
+
+/**
+ * What deleting the pods without regard to budgets would do; nothing where none is known. `lastReplicas`: the
+ * Longhorn volumes whose last healthy replica is on the host; null where that is unknown.
+ */
+export const sayForced = (
+  pods: readonly EvictedPod[],
+  lastReplicas: readonly string[] | null = [],
+): string => {
   if (pods.length === 0) return ''
   const withData = pods.filter(({ data }) => data.length > 0)
   const lost = withData.map(({ name, data }) => `${name} (${data.join(', ')})`)
-  const data =
-    lost.length === 0 ? 'none of them has data on the host' : `lost with the host: data of ${listOf(lost)}`
+  const effects = [
+    ...(lost.length === 0 ? [] : [`lost with the host: data of ${listOf(lost)}`]),
+    ...replicaWarning(lastReplicas),
+  ]
+  const data = effects.length === 0 ? 'none of them has data on the host' : effects.join('; ')
   return `. Forcing it would delete ${listOf(pods.map(({ name }) => name))}; ${data}`
 }

@@ -7,6 +7,7 @@ import { readCloud } from './cloud.ts'
 import { readDhcpRanges } from './dhcp.ts'
 import { readGpus, readNvidia, readPageKb } from './gpu.ts'
 import { readBootLine, readControllers, readInotify, readSwap } from './kernel.ts'
+import { readLonghornVolumes } from './longhorn.ts'
 import { readEditedManifests } from './manifests.ts'
 import { readDataMount, readReadOnly } from './mounts.ts'
 import { readOldData } from './old-data.ts'
@@ -46,6 +47,7 @@ const READERS: { readonly [K in keyof HostTraits]-?: TraitReader<K> } = {
   nvidia: readNvidia,
   pageKb: readPageKb,
   volumes: readVolumes,
+  longhornVolumes: readLonghornVolumes,
 }
 
 /** All traits that can be found out; what takes longer than a few seconds is left out. */

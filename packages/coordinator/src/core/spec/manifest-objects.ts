@@ -1,6 +1,4 @@
-import { type Document, LineCounter, parseDocument } from 'yaml'
-import { isDeep } from './read-yaml.ts'
-import { syntaxOddity } from './syntax-oddity.ts'
+import { createDocumentParser, type DocumentParser } from './manifest-yaml.ts'
 
 type Fields = Readonly<Record<string, unknown>>
 
@@ -41,7 +39,10 @@ const wrongWith = ({ kind, name, fields }: KubeObject): string | null => {
   return name === '' ? `${kind} needs metadata.name` : null
 }
 
-type Found = readonly KubeObject[] | string
+type Found = readonly KubeObject[] | { readonly at: number; readonly reason: string }
+
+/** The first line that is neither empty nor a comment. */
+const CONTENT = /^[ \t]*[^\s#]/m
 
 /** Each object of a List is one by itself, so that they can go into different files. */
 const objectsIn = (value: Fields, text: string): readonly KubeObject[] => {
@@ -51,40 +52,28 @@ const objectsIn = (value: Fields, text: string): readonly KubeObject[] => {
     : [objectIn(value, text)]
 }
 
-const valueOf = (doc: Document): unknown => {
-  try {
-    return doc.toJS({ maxAliasCount: 100 })
-  } catch {
-    return 'too many aliases'
-  }
-}
+const lineBreaksIn = (text: string): number => text.split('\n').length - 1
 
-const readOne = (text: string, linesBefore: number): Found => {
-  if (isDeep(text)) return `line ${String(linesBefore + 1)}: is nested too deeply`
-  const lines = new LineCounter()
-  const doc = parseDocument(text, { lineCounter: lines, prettyErrors: false, logLevel: 'silent' })
-  const lineAt = (offset: number): string => `line ${String(linesBefore + lines.linePos(offset).line)}`
-  const [error] = doc.errors
-  if (error !== undefined) {
-    const { at, reason } = syntaxOddity(text, error)
-    return `${lineAt(at)}: ${reason}`
-  }
-  const value = valueOf(doc)
-  if (value === null) return []
-  const objects = objectsIn(isFields(value) ? value : {}, text)
-  const [wrong] = objects.flatMap((object) => wrongWith(object) ?? [])
-  return wrong === undefined ? objects : `${lineAt(doc.contents?.range[0] ?? 0)}: ${wrong}`
+const readOne = (text: string, parse: DocumentParser): Found => {
+  const parsed = parse(text)
+  if ('error' in parsed) return parsed.error
+  if (parsed.value === null) return []
+  const objects = objectsIn(isFields(parsed.value) ? parsed.value : {}, text)
+  const [reason] = objects.flatMap((object) => wrongWith(object) ?? [])
+  return reason === undefined ? objects : { at: text.search(CONTENT), reason }
 }
 
 /** Reads the documents of a manifest as k3s does: a line that begins with three dashes ends each. */
-export const readObjects = (text: string): ReadObjects => {
+export const readObjects = (text: string, parse: DocumentParser = createDocumentParser()): ReadObjects => {
+  const pieces = text.split(/^---.*$/m)
   const objects: KubeObject[] = []
-  let line = 0
-  for (const piece of text.split(/^---.*$/m)) {
-    const found = readOne(piece, line)
-    if (typeof found === 'string') return { objects: null, fault: found }
-    objects.push(...found)
-    line += piece.split('\n').length - 1
+  for (const [index, piece] of pieces.entries()) {
+    const found = CONTENT.test(piece) ? readOne(piece, parse) : []
+    if ('reason' in found) {
+      const line = 1 + lineBreaksIn(pieces.slice(0, index).join('') + piece.slice(0, found.at))
+      return { objects: null, fault: `line ${String(line)}: ${found.reason}` }
+    }
+    for (const object of found) objects.push(object)
   }
   return objects.length === 0
     ? { objects: null, fault: 'there is no Kubernetes object in it' }

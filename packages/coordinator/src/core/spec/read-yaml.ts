@@ -1,5 +1,15 @@
 import type { Fault } from '@drover/protocol'
-import { isAlias, isCollection, isMap, isScalar, LineCounter, parseDocument, visit, type YAMLMap } from 'yaml'
+import {
+  isAlias,
+  isCollection,
+  isMap,
+  isScalar,
+  Lexer,
+  LineCounter,
+  parseDocument,
+  visit,
+  type YAMLMap,
+} from 'yaml'
 import { MOST_FAULTS, placeOf, type Source } from './fault.ts'
 import { type Oddity, syntaxOddity } from './syntax-oddity.ts'
 
@@ -56,10 +66,15 @@ const findOddities = ({ doc }: Source): readonly Oddity[] => {
           value: null,
         })
     },
-    Node: (_key, node) => {
+    Node: (_key, node, path) => {
+      if (path.length > MAX_DEPTH && path.filter((one) => isCollection(one)).length > MAX_DEPTH) {
+        found.push({ at: node.range?.[0] ?? 0, reason: 'this is nested too deeply', value: null })
+        return visit.BREAK
+      }
       if (isMap(node)) found.push(...twice(node))
       const reason = oddityOf(node, anchors)
       if (reason !== null) found.push({ at: node.range?.[0] ?? 0, reason, value: null })
+      return undefined
     },
   })
   return found
@@ -79,7 +94,10 @@ const hasLeadingZero = ({ doc }: Source): boolean => {
 const sizeOf = (text: string): number =>
   (text.match(/[,[{]|- |\n(?=[ \t]*[^\s#])/g)?.length ?? 0) + (text.match(/\n/g)?.length ?? 0) / 4
 
+/** Levels of indentation. */
 const DEEPEST = 40
+/** Levels of lists and mappings, indented or in brackets. */
+export const MAX_DEPTH = 100
 
 /** True where sections stand in sections, over and over: the parser's time grows with the square of it. */
 export const isDeep = (text: string): boolean => {
@@ -91,9 +109,22 @@ export const isDeep = (text: string): boolean => {
   return false
 }
 
+/** A value of a valid spec takes at most five tokens. */
+const MAX_TOKENS = 5 * MAX_VALUES
+
+/** Counts what {@link sizeOf} can't see, such as stray brackets: the parser makes an error of each. */
+const hasTooManyTokens = (text: string): boolean => {
+  if (text.length <= MAX_TOKENS) return false
+  let count = 0
+  for (const token of new Lexer().lex(text))
+    if (/^[^\s#\u001F]/.test(token) && (count += 1) > MAX_TOKENS) return true
+  return false
+}
+
 const tooMuch = (text: string): string | null => {
   if (text.length > MAX_SPEC) return `the spec is longer than ${MAX_SPEC} characters`
-  if (sizeOf(text) > MAX_VALUES) return `the spec has more than ${MAX_VALUES} lines and values`
+  if (sizeOf(text) > MAX_VALUES || hasTooManyTokens(text))
+    return `the spec has more than ${MAX_VALUES} lines and values`
   return isDeep(text) ? 'the spec is nested too deeply' : null
 }
 

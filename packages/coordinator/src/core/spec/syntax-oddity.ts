@@ -43,8 +43,12 @@ const LINES: readonly (readonly [RegExp, (found: readonly string[]) => string])[
   ],
 ]
 
+/** A longer line is neither searched nor repeated in a message. */
+const MAX_LINE = 500
+
 /** Why one line of a spec is none, as far as it says so by itself; null where it does not. */
 export const lineFault = (line: string): string | null => {
+  if (line.length > MAX_LINE) return null
   const text = line.replace(/(?:^|\s)#.*$/, '').trim()
   const odd = lookalikeIn(text.replaceAll(/[^\uFF01-\uFF5E ]/g, ''))
   if (odd !== null) return `this line ${odd.reason}`

@@ -2,12 +2,14 @@ import {
   type AddonSpec,
   addonName,
   cachedChart,
+  canonicalJson,
   type Chart,
   chartFile,
   type ChartValues as Values,
   type Json,
 } from '@drover/protocol'
 import { stringify } from 'yaml'
+import { createTextCache, type TextCache } from '../../spec/text-cache.ts'
 import type { Part } from './part.ts'
 
 const isValues = (value: Json | undefined): value is Values =>
@@ -22,6 +24,9 @@ const merged = (own: Values, asked: Values): Values => {
   return { ...own, ...Object.fromEntries(entries) }
 }
 
+/** A stored plan has sorted keys, and the file must be the same before and after it is stored. */
+const sorted = (values: Values): Values => JSON.parse(canonicalJson(values)) as Values
+
 const sourceOf = (addon: AddonSpec, { repo, chart, version: usual }: Chart): Values => {
   const { version = usual } = addon
   const cached = cachedChart(addon)
@@ -35,6 +40,19 @@ const sourceOf = (addon: AddonSpec, { repo, chart, version: usual }: Chart): Val
 export const textOf = (...objects: readonly object[]): string =>
   objects.map((object) => stringify(object, { lineWidth: 0 })).join('---\n')
 
+const helmChart = (json: string): string => {
+  const { name, spec, values } = JSON.parse(json) as { name: string; spec: Values; values: Values }
+  return textOf({
+    apiVersion: 'helm.cattle.io/v1',
+    kind: 'HelmChart',
+    metadata: { name, namespace: 'kube-system' },
+    spec: { ...spec, valuesContent: stringify(values, { lineWidth: 0 }) },
+  })
+}
+
+/** The YAML of each HelmChart, by the JSON that it is made from: writing thousands of values is slow. */
+export const chartBodies: TextCache<string> = createTextCache(helmChart, 2_097_152)
+
 /**
  * A chart that k3s installs. By default k3s uninstalls one whose upgrade fails, with all its data, and tries
  * a thousand times: here it stops after five tries, and leaves things as they are.
@@ -42,19 +60,19 @@ export const textOf = (...objects: readonly object[]): string =>
 export const chartPart = (addon: AddonSpec, about: Chart, values: Values = {}): Part => ({
   name: addon.name,
   chart: cachedChart(addon),
-  body: textOf({
-    apiVersion: 'helm.cattle.io/v1',
-    kind: 'HelmChart',
-    metadata: { name: addonName(addon.name), namespace: 'kube-system' },
-    spec: {
-      ...sourceOf(addon, about),
-      targetNamespace: about.space,
-      createNamespace: true,
-      failurePolicy: 'abort',
-      backOffLimit: 5,
-      valuesContent: stringify(merged(merged(about.values, values), addon.values ?? {}), { lineWidth: 0 }),
-    },
-  }),
+  body: chartBodies.get(
+    JSON.stringify({
+      name: addonName(addon.name),
+      spec: {
+        ...sourceOf(addon, about),
+        targetNamespace: about.space,
+        createNamespace: true,
+        failurePolicy: 'abort',
+        backOffLimit: 5,
+      },
+      values: merged(merged(about.values, values), sorted(addon.values ?? {})),
+    }),
+  ),
   watch: { charts: [`kube-system/${addonName(addon.name)}`], pods: [`${about.space}/`] },
 })
 

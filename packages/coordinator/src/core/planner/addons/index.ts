@@ -1,8 +1,8 @@
 import { type AddonSpec, type ClusterSpec, type Settled, textDigest, writeManifest } from '@drover/protocol'
+import { approvedManifest } from '../../spec/manifest-summary.ts'
 import { renderCertManager } from './cert-manager.ts'
 import { renderLonghorn } from './longhorn.ts'
 import { kubeVip } from './kube-vip.ts'
-import { renderManifest } from './manifest.ts'
 import { renderMetallb } from './metallb.ts'
 import { renderMonitoring } from './monitoring.ts'
 import type { Approved, Part, Render } from './part.ts'
@@ -34,13 +34,21 @@ export type Manifest = {
   readonly chart: Part['chart']
 }
 
-const render = (addon: AddonSpec, approved: Approved): readonly Part[] =>
-  (KNOWN[addon.name] ?? renderManifest)(addon, approved)
-
 const manifestOf = (addon: string, { name, body, watch, isEarly, chart }: Part): Manifest => {
   const text = writeManifest(watch, body)
   return { addon, name, text, sha256: textDigest(text), isEarly: isEarly === true, chart }
 }
+
+const render = (addon: AddonSpec, approved: Approved): readonly Manifest[] =>
+  addon.manifest === undefined
+    ? (KNOWN[addon.name]?.(addon, approved) ?? []).map((part) => manifestOf(addon.name, part))
+    : approvedManifest(addon.manifest).files.map(({ suffix, ...file }) => ({
+        ...file,
+        addon: addon.name,
+        name: `${addon.name}${suffix}`,
+        isEarly: false,
+        chart: undefined,
+      }))
 
 type Known = { readonly spec: ClusterSpec; readonly all: readonly Manifest[] }
 
@@ -54,9 +62,7 @@ export const wantedManifests = ({ spec, settled }: Approved): readonly Manifest[
   const approved = { spec, settled }
   const all = [
     ...BEFORE.flatMap((make) => make(approved)).map((part) => manifestOf(part.name, part)),
-    ...(spec.addons ?? []).flatMap((addon) =>
-      render(addon, approved).map((part) => manifestOf(addon.name, part)),
-    ),
+    ...(spec.addons ?? []).flatMap((addon) => render(addon, approved)),
   ]
   MADE.set(settled, { spec, all })
   return all

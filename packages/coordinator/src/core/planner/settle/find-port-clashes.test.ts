@@ -43,3 +43,9 @@ it('what a cluster lives with already holds up no other change', () => {
   expect(findPortClashes({ spec, approved: spec })).toEqual([])
   expect(findPortClashes({ spec, approved: buildSpec({}) })).toHaveLength(1)
 })
+
+it('names only the first of thousands of clashes', () => {
+  const ports = Array.from({ length: 1_000 }, (_, at) => ({ port: 10_000 + at }))
+  const service = own('Service', { type: 'LoadBalancer', ports })
+  expect(found(service, { ...service, name: 'more' })).toHaveLength(20)
+})

@@ -3,15 +3,21 @@ import { hostPortsIn } from '../../spec/host-ports.ts'
 import { finding } from '../findings/finding.ts'
 import type { SettleInput } from './settle-input.ts'
 
-const clashesIn = (spec: ClusterSpec): readonly Finding[] =>
-  hostPortsIn(spec).flatMap(({ by, port, isEverywhere }, _at, all) => {
-    const first = all.find((one) => one.port === port)
+/** More of them add nothing to a plan. */
+const MAX_FINDINGS = 20
+
+const clashesIn = (spec: ClusterSpec): readonly Finding[] => {
+  const all = hostPortsIn(spec)
+  const firsts = new Map(all.toReversed().map((one) => [one.port, one]))
+  return all.flatMap(({ by, port, isEverywhere }) => {
+    const first = firsts.get(port)
     if (first === undefined || first.by === by) return []
     const about = { one: first.by, other: by, port }
     return first.isEverywhere && isEverywhere
       ? [finding('fatal', say('finding.port-clash', about))]
       : [finding('asks', say('finding.port-shared', about))]
   })
+}
 
 /** Two that want one port of the hosts, where the spec brings that about: the pods of one would never start. */
 export const findPortClashes = ({
@@ -19,7 +25,10 @@ export const findPortClashes = ({
   approved,
 }: Pick<SettleInput, 'spec' | 'approved'>): readonly Finding[] => {
   const now = clashesIn(spec)
-  if (now.length === 0 || approved === undefined) return now
-  const before = clashesIn(approved).map(({ said }) => render(said))
-  return now.filter(({ said }) => !before.includes(render(said)))
+  const earlier = now.length === 0 || approved === undefined ? [] : clashesIn(approved)
+  const before = new Set(earlier.map(({ said }) => render(said)))
+  return now
+    .filter(({ said }) => !before.has(render(said)))
+    .toSorted((a, b) => Number(b.level === 'fatal') - Number(a.level === 'fatal'))
+    .slice(0, MAX_FINDINGS)
 }

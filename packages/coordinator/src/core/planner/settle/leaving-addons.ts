@@ -1,25 +1,15 @@
 import { type ClusterSpec, type Finding, say } from '@drover/protocol'
-import { readObjects } from '../../spec/manifest-objects.ts'
+import { approvedManifest } from '../../spec/manifest-summary.ts'
 import { finding } from '../findings/finding.ts'
 import type { SettleInput } from './settle-input.ts'
-
-/** Kinds that take data along when they go. */
-const HOLDS_DATA: readonly string[] = [
-  'PersistentVolumeClaim',
-  'PersistentVolume',
-  'Namespace',
-  'CustomResourceDefinition',
-]
 
 /** What of the add-ons of a spec holds data, by its name, with the add-on that it is of. */
 const dataIn = ({ addons = [] }: Pick<ClusterSpec, 'addons'>): ReadonlyMap<string, string> =>
   new Map(
     addons.flatMap(({ name, manifest }) => {
       if (name === 'longhorn') return [['its volumes', name] as const]
-      const objects = manifest === undefined ? [] : (readObjects(manifest).objects ?? [])
-      return objects
-        .filter(({ kind }) => HOLDS_DATA.includes(kind))
-        .map((object) => [`${object.kind} ${object.name}`, name] as const)
+      const objects = manifest === undefined ? [] : approvedManifest(manifest).dataObjects
+      return objects.map((object) => [object, name] as const)
     }),
   )
 

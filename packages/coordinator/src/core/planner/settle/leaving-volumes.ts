@@ -2,6 +2,7 @@ import { type Finding, type HostId, type HostTraits, say, type Settled } from '@
 import { finding } from '../findings/finding.ts'
 import { nameOf } from '../servers/name-of.ts'
 import { isSpared, VOLUMES_FOLDER, volumesSince, volumesText } from '../servers/volumes.ts'
+import { findLastReplicas } from './leaving-replicas.ts'
 import { isLost } from './roles/candidate.ts'
 import type { SettleInput } from './settle-input.ts'
 
@@ -29,13 +30,14 @@ const cleanedIn = ({ view, previous, spec }: SettleInput, leaving: readonly Host
   })
 
 /** The volumes that are lost with hosts: their data is on the disk of one host, and goes with its k3s. */
-export const findVolumes = (input: SettleInput, { leaving = [] }: Settled): readonly Finding[] => [
-  ...leaving.flatMap((id) => {
+export const findVolumes = (input: SettleInput, settled: Settled): readonly Finding[] => [
+  ...findLastReplicas(input, settled),
+  ...(settled.leaving ?? []).flatMap((id) => {
     const volumes = input.view.hosts[id]?.measured?.value.traits?.volumes
     const code = isLost(input, id) ? 'finding.volumes-lost' : 'finding.volumes-go'
     return volumes === undefined || volumes.count === 0 ? [] : [named(input, [id, code], volumes)]
   }),
-  ...cleanedIn(input, leaving).flatMap((id) => {
+  ...cleanedIn(input, settled.leaving ?? []).flatMap((id) => {
     const [host, lost] = [input.view.hosts[id], input.previous?.lost?.[id]]
     const volumes = host === undefined || lost === undefined ? undefined : volumesSince(host, lost)
     return volumes?.count === 0 ? [] : [named(input, [id, 'finding.volumes-go'], volumes)]

@@ -69,7 +69,7 @@ it.each([
         `a: &a [1, 1]\n${Array.from({ length: 30 }, (_, at) => `b${String(at)}: &b${String(at)} [${at === 0 ? '*a, *a' : `*b${String(at - 1)}, *b${String(at - 1)}`}]`).join('\n')}`,
       ),
     ],
-    "11:5 addons.0.manifest: line 1: isn't a Kubernetes object: it needs apiVersion and kind",
+    /^11:5 addons\.0\.manifest: line \d+: its aliases stand for too much text/,
   ],
   [
     'a secret',

@@ -1,24 +1,15 @@
-import type { AddonSpec, ClusterSpec } from '@drover/protocol'
+import { type AddonSpec, type ClusterSpec, MAX_SPEC_REQUEST } from '@drover/protocol'
 import type { Wrong } from '../fault.ts'
 import { KNOWN_ADDONS, knownAddon } from '../known-addons.ts'
-import { type KubeObject, readObjects } from '../manifest-objects.ts'
+import { manifestSummaries } from '../manifest-summary.ts'
 import { poolOf } from '../pool.ts'
-
-/** What a spec holds is shown to whoever may read it, and lies on the disk of each server. */
-const isSecret = ({ kind, fields }: KubeObject): boolean =>
-  kind === 'Secret' && (fields['data'] !== undefined || fields['stringData'] !== undefined)
 
 const FILE_NAME = /^\S+\.(?:ya?ml|json)$/i
 
 const wrongManifest = (text: string): string | null => {
   if (FILE_NAME.test(text))
     return "names a file whose content isn't here: plan or apply the spec with drover, which brings it along"
-  const { objects, fault } = readObjects(text)
-  if (fault !== null) return fault
-  const secret = objects.find(isSecret)
-  return secret === undefined
-    ? null
-    : `secrets don't belong in a spec: create Secret ${secret.name} with kubectl, and leave it out here`
+  return manifestSummaries.get(text).fault
 }
 
 type Field = keyof AddonSpec
@@ -73,5 +64,10 @@ const wrongWith = (addon: AddonSpec, all: readonly AddonSpec[], at: number): rea
 }
 
 /** Add-ons must be such as k3s can apply, each by a name of its own. */
-export const checkAddons = ({ addons = [] }: ClusterSpec): readonly Wrong[] =>
-  addons.flatMap((addon, at) => wrongWith(addon, addons, at))
+export const checkAddons = ({ addons = [] }: ClusterSpec): readonly Wrong[] => {
+  // Several add-ons can name one file, so the limit of the request doesn't hold this.
+  const total = addons.reduce((sum, { manifest = '' }) => sum + manifest.length, 0)
+  return total > MAX_SPEC_REQUEST
+    ? [{ path: ['addons'], reason: 'its manifests together are larger than 1 MiB: apply some with kubectl' }]
+    : addons.flatMap((addon, at) => wrongWith(addon, addons, at))
+}

@@ -1,6 +1,6 @@
 import type { Option } from '../option.ts'
 import { findOption } from '../options.ts'
-import { switchMeant } from './shorthands.ts'
+import { splitAtCommas, switchMeant } from './shorthands.ts'
 
 const wordMeant = (option: Option, word: string): string =>
   option.choices?.find((choice) => choice.toLowerCase() === word.toLowerCase()) ?? word
@@ -14,8 +14,7 @@ const argsMeant = (value: unknown): readonly unknown[] => {
 
 /** Words with commas between them, as k3s takes them on its command line. */
 const listMeant = (option: Option, value: unknown): unknown => {
-  const whole =
-    typeof value === 'string' && option.args === undefined ? value.split(/\s*,\s*/) : [value].flat()
+  const whole = typeof value === 'string' && option.args === undefined ? splitAtCommas(value) : [value].flat()
   const words = option.args === undefined ? whole : whole.flatMap(argsMeant)
   const meant = words.map((word: unknown) => (typeof word === 'string' ? wordMeant(option, word) : word))
   return Array.isArray(value) || meant.length > 1 ? meant : meant[0]

@@ -1,5 +1,5 @@
 import { ClusterSpecSchema } from '@drover/protocol'
-import { isScalar } from 'yaml'
+import { isMap, isScalar, isSeq } from 'yaml'
 import * as z from 'zod'
 import type { Path, Source } from '../fault.ts'
 import { bare, unwrapped } from '../schema-keys.ts'
@@ -9,7 +9,8 @@ import { shorthandMeant } from './shorthands.ts'
 /** A field that was written in a short or another way, and what it was read as. */
 export type Understood = { readonly path: Path; readonly typed: unknown; readonly read: unknown }
 
-type Reading = { readonly source: Source; readonly understood: Understood[] }
+/** `typed`: each number, switch or null as it stands in the text, by its path as JSON. */
+type Reading = { readonly typed: ReadonlyMap<string, string | undefined>; readonly understood: Understood[] }
 
 const OPTIONS: readonly string[] = ['options', 'serverOptions', 'agentOptions']
 
@@ -18,11 +19,14 @@ const kindOf = (schema: unknown): string => (schema instanceof z.ZodType ? schem
 const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
 
-/** A number, a switch or nothing as it stands in the text. */
-const sourceAt = ({ source }: Reading, path: Path): string | null => {
-  const node: unknown = source.doc.getIn(path, true)
-  return isScalar(node) && typeof node.value !== 'string' ? (node.source ?? null) : null
+/** Collects them in one pass, because a look-up in the document searches all keys of a section. */
+const typedIn = (node: unknown, path: Path): readonly (readonly [string, string | undefined])[] => {
+  if (isSeq(node)) return node.items.flatMap((item, at) => typedIn(item, [...path, at]))
+  if (isMap(node)) return node.items.flatMap(({ key, value }) => typedIn(value, [...path, String(key)]))
+  return isScalar(node) && typeof node.value !== 'string' ? [[JSON.stringify(path), node.source]] : []
 }
+
+const sourceAt = ({ typed }: Reading, path: Path): string | null => typed.get(JSON.stringify(path)) ?? null
 
 const listOf = (value: unknown): readonly unknown[] => {
   if (Array.isArray(value)) return value.filter((one) => one !== null)
@@ -102,7 +106,7 @@ const meant = (reading: Reading, path: Path, [schema, value]: readonly [unknown,
 export const readAsMeant = (
   source: Source,
 ): { readonly value: unknown; readonly understood: readonly Understood[] } => {
-  const reading: Reading = { source, understood: [] }
+  const reading: Reading = { typed: new Map(typedIn(source.doc.contents, [])), understood: [] }
   const value: unknown = source.doc.toJS({ maxAliasCount: 0 })
   return {
     value: value === null ? null : meant(reading, [], [ClusterSpecSchema, value]),

@@ -26,10 +26,13 @@ const hostsMeant: Reader = (value) => {
   return namesMeant(value)
 }
 
+/** The words between commas, without spaces around them. */
+export const splitAtCommas = (text: string): string[] => text.split(',').map((word) => word.trim())
+
 /** `role=server,site=a`, as kubectl and `drover install-line` take labels. */
 const labelsMeant: Reader = (value) => {
   const words = (Array.isArray(value) ? value : [value]).flatMap((word: unknown) =>
-    typeof word === 'string' ? word.split(/\s*,\s*/) : [null],
+    typeof word === 'string' ? splitAtCommas(word) : [null],
   )
   const pairs = words.map((word) => /^([^=\s]+)\s*==?\s*([^=\s]*)$/.exec(word ?? ''))
   return pairs.every((pair) => pair !== null)

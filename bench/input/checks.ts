@@ -1,0 +1,39 @@
+import { MAX_MANIFEST } from '@drover/protocol'
+import { parseSpec } from '../../packages/coordinator/src/core/spec/parse-spec.ts'
+import { LARGE_BAD_MANIFESTS, LARGE_MANIFESTS } from '../../test/kit/builders/large-manifests.ts'
+import { SMALL } from '../../test/kit/coordinator/drive.ts'
+import { median, type Row } from '../row.ts'
+import { type Elapsed, formatElapsed, startStopwatch } from './stopwatch.ts'
+
+const ROUNDS = 7
+const SPEC = `${SMALL}addons: [{ name: apps, manifest: apps.yaml }]\n`
+
+/** Each round has another comment in its first line, so that no cache answers. */
+const timeCheck = (manifest: string, isValid: boolean): Elapsed => {
+  const times = Array.from({ length: ROUNDS }, (_, round) => {
+    const text = Buffer.from(`# ${String(round)}\n${manifest}`).toString()
+    const lap = startStopwatch()
+    const { spec } = parseSpec(SPEC, null, { 'apps.yaml': text })
+    if ((spec !== null) !== isValid) throw new Error('the check gave the wrong verdict')
+    return lap()
+  })
+  return { wall: median(times.map(({ wall }) => wall)), cpu: median(times.map(({ cpu }) => cpu)) }
+}
+
+const rowsOf = (shapes: typeof LARGE_MANIFESTS, isValid: boolean): readonly Row[] =>
+  Object.entries(shapes).map(([shape, make]) => {
+    const size = MAX_MANIFEST - 8
+    const [full, tenth] = [timeCheck(make(size), isValid), timeCheck(make(size / 10), isValid)]
+    return {
+      name: `${isValid ? 'accept' : 'refuse'} 512 KiB with ${shape}`,
+      value: formatElapsed(full),
+      limit: shape === 'many keys' ? '<= 200 ms, 12 x' : '<= 200 ms',
+      ratio: `${(full.cpu / tenth.cpu).toFixed(1)} x the CPU time of a tenth`,
+    }
+  })
+
+/** The complete check of a spec with one manifest at the size limit. */
+export const measureChecks = (): readonly Row[] => [
+  ...rowsOf(LARGE_MANIFESTS, true),
+  ...rowsOf(LARGE_BAD_MANIFESTS, false),
+]

@@ -1,0 +1,111 @@
+import { setTimeout as wait } from 'node:timers/promises'
+import { MAX_MANIFEST } from '@drover/protocol'
+import { LARGE_BAD_MANIFESTS, LARGE_MANIFESTS } from '../../test/kit/builders/large-manifests.ts'
+import { call, type TestAnswer } from '../../test/kit/coordinator/call.ts'
+import { startTestCoordinator } from '../../test/kit/coordinator/coordinator.ts'
+import { enrolSite, runState, SMALL, step } from '../../test/kit/coordinator/drive.ts'
+import type { ScriptedHost } from '../../test/kit/coordinator/scripted-host.ts'
+import type { Row } from '../row.ts'
+import { type Elapsed, formatElapsed, startStopwatch } from './stopwatch.ts'
+
+type Input = { readonly name: string; readonly body: object; readonly isValid: boolean }
+
+const withManifests = (shapes: typeof LARGE_MANIFESTS, isValid: boolean): readonly Input[] =>
+  Object.entries(shapes).map(([name, make]) => ({
+    name,
+    isValid,
+    body: {
+      spec: `${SMALL}addons: [{ name: apps, manifest: apps.yaml }]\n`,
+      files: { 'apps.yaml': make(MAX_MANIFEST) },
+    },
+  }))
+
+const withValues = (name: string, lines: number, value: string): Input => {
+  const values = Array.from({ length: lines }, (_, n) => `      key${String(n)}: ${value}\n`).join('')
+  return { name, isValid: true, body: { spec: `${SMALL}addons:\n  - name: traefik\n    values:\n${values}` } }
+}
+
+const INPUTS: readonly Input[] = [
+  ...withManifests(LARGE_MANIFESTS, true),
+  withValues('3,000 add-on values', 3_000, 'some words'),
+  withValues('250 KiB of add-on values', 100, 'word '.repeat(500)),
+  ...withManifests(LARGE_BAD_MANIFESTS, false),
+]
+
+/** The longest time between two ticks of a 1 ms timer while `work` runs. */
+const longestStall = async (work: () => Promise<unknown>): Promise<Elapsed> => {
+  const laps: Elapsed[] = []
+  const lap = startStopwatch()
+  const timer = setInterval(() => laps.push(lap()), 1)
+  await work()
+  await wait(3)
+  clearInterval(timer)
+  return { wall: Math.max(...laps.map(({ wall }) => wall)), cpu: Math.max(...laps.map(({ cpu }) => cpu)) }
+}
+
+/** Does what k3s does with the files of a server. */
+const applyManifests = (server: ScriptedHost): void => {
+  const files = Object.entries(server.facts.manifests)
+  const manifests = Object.fromEntries(
+    files.map(([name, file]) => [name, { ...file, applied: true, ready: true }]),
+  )
+  server.facts = { ...server.facts, manifests }
+}
+
+const readRoutes = (plan: string): readonly string[] => [
+  ...['', '/outline', '/spec'].map((part) => `/api/v1/forecasts/${plan}${part}`),
+  ...['forecasts', 'clusters', 'clusters/home', 'clusters/home/spec', 'runs', 'live', 'findings'].map(
+    (path) => `/api/v1/${path}`,
+  ),
+  '/metrics',
+]
+
+/** For each phase, the longest event-loop stall over all inputs, and the input that caused it. */
+export const measureStalls = async (): Promise<readonly Row[]> => {
+  const coordinator = await startTestCoordinator()
+  const [site, token] = [await enrolSite(coordinator), await coordinator.token('admin')]
+  const stalls: (Elapsed & { readonly phase: string; readonly input: string })[] = []
+  const ask = async (line: Parameters<typeof call>[1], status: number, raw?: Buffer): Promise<TestAnswer> => {
+    const answer = await call(coordinator, line, { token, ...(raw === undefined ? {} : { raw }) })
+    if (answer.status !== status) throw new Error(`${line}: ${answer.text.slice(0, 500)}`)
+    return answer
+  }
+  const apply = async ({ name: input, body, isValid }: Input): Promise<void> => {
+    const measure = async (phase: string, work: () => Promise<unknown>): Promise<void> =>
+      void stalls.push({ phase, input, ...(await longestStall(work)) })
+    const raw = Buffer.from(JSON.stringify(body))
+    let plan: TestAnswer['json'] = {}
+    await measure('plan', async () => {
+      plan = (await ask('POST /api/v1/clusters/home/forecast', isValid ? 201 : 422, raw)).json
+    })
+    if (!isValid) return
+    const [id, hash] = [String(plan['id']), Buffer.from(JSON.stringify({ hash: plan['hash'] }))]
+    await measure('approve', () => ask(`POST /api/v1/forecasts/${id}/approve`, 201, hash))
+    for (let round = 0; runState(coordinator) !== 'done'; round += 1) {
+      if (round === 60) throw new Error(`the run with ${input} doesn't end`)
+      applyManifests(site.hosts[0])
+      await measure('reconcile', () => step(coordinator, site))
+    }
+    for (const path of readRoutes(id)) await measure('read routes', () => ask(`GET ${path}`, 200))
+  }
+  try {
+    // The first use of each route compiles its code, whatever the input is.
+    await apply({ name: '', body: { spec: SMALL }, isValid: true })
+    stalls.length = 0
+    for (const input of INPUTS) await apply(input)
+  } finally {
+    await coordinator.remove()
+  }
+  return [...Map.groupBy(stalls, ({ phase }) => phase)].map(([phase, all]) => {
+    const worst = {
+      wall: Math.max(...all.map(({ wall }) => wall)),
+      cpu: Math.max(...all.map(({ cpu }) => cpu)),
+    }
+    const input = all.find(({ cpu }) => cpu === worst.cpu)?.input ?? ''
+    return {
+      name: `longest event-loop stall: ${phase} (${input})`,
+      value: formatElapsed(worst),
+      limit: '<= 50 ms',
+    }
+  })
+}

@@ -1,0 +1,20 @@
+/** Milliseconds by the clock, and of this thread's CPU time, which other work on the machine changes less. */
+export type Elapsed = { readonly wall: number; readonly cpu: number }
+
+/** Returns a function that gives the time since its last call. */
+export const startStopwatch = (): (() => Elapsed) => {
+  const read = (): Elapsed => {
+    const { user, system } = process.threadCpuUsage()
+    return { wall: performance.now(), cpu: (user + system) / 1000 }
+  }
+  let last = read()
+  return () => {
+    const before = last
+    last = read()
+    return { wall: last.wall - before.wall, cpu: last.cpu - before.cpu }
+  }
+}
+
+/** For the table. */
+export const formatElapsed = ({ wall, cpu }: Elapsed): string =>
+  `${wall.toFixed(0)} ms (CPU ${cpu.toFixed(0)})`

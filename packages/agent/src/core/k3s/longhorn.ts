@@ -1,0 +1,90 @@
+import * as z from 'zod'
+
+/** The fields of a `replicas.longhorn.io` object that say whether it has its volume's data. */
+export const ReplicaSchema = z.object({
+  metadata: z.object({ namespace: z.string(), deletionTimestamp: z.string().optional() }),
+  spec: z.object({
+    volumeName: z.string(),
+    nodeID: z.string().default(''),
+    healthyAt: z.string().default(''),
+    failedAt: z.string().default(''),
+  }),
+})
+/** See {@link ReplicaSchema}. */
+export type Replica = z.infer<typeof ReplicaSchema>
+
+/** The fields of a `volumes.longhorn.io` object that name its claim. */
+export const VolumeSchema = z.object({
+  metadata: z.object({ name: z.string() }),
+  status: z
+    .object({
+      kubernetesStatus: z
+        .object({ namespace: z.string().default(''), pvcName: z.string().default('') })
+        .optional(),
+    })
+    .optional(),
+})
+
+/** The fields of a Kubernetes Node that say whether Longhorn can rely on its replicas. */
+export const KubeNodeSchema = z.object({
+  metadata: z.object({ name: z.string() }),
+  spec: z.object({ unschedulable: z.boolean().optional() }).optional(),
+  status: z
+    .object({ conditions: z.array(z.object({ type: z.string(), status: z.string() })).default([]) })
+    .optional(),
+})
+
+/** What Longhorn and Kubernetes list. */
+export type LonghornLists = {
+  readonly replicas: readonly Replica[]
+  readonly volumes: readonly z.infer<typeof VolumeSchema>[]
+  readonly nodes: readonly z.infer<typeof KubeNodeSchema>[]
+}
+
+/** A Longhorn volume, and where its data is. */
+export type LonghornVolume = {
+  /** Its claim as `namespace/name`, or else its own name. */
+  readonly name: string
+  /** The Nodes with a healthy replica. For a faulted volume, those with a replica that can be salvaged. */
+  readonly nodes: readonly string[]
+  /** Those of them that are Ready and not cordoned. */
+  readonly available: readonly string[]
+}
+
+const isAvailable = ({ spec, status }: LonghornLists['nodes'][number]): boolean =>
+  spec?.unschedulable !== true &&
+  status?.conditions.some(({ type, status: is }) => type === 'Ready' && is === 'True') === true
+
+const claimOf = ({ metadata, status }: LonghornLists['volumes'][number]): string => {
+  const { namespace = '', pvcName = '' } = status?.kubernetesStatus ?? {}
+  return pvcName === '' ? metadata.name : `${namespace}/${pvcName}`
+}
+
+/** The volumes that have data, sorted by name. A replica without `healthyAt` is unused or still rebuilding. */
+export const longhornVolumes = ({ replicas, volumes, nodes }: LonghornLists): readonly LonghornVolume[] => {
+  const claims = new Map(volumes.map((volume) => [volume.metadata.name, claimOf(volume)]))
+  const available = new Set(nodes.filter(isAvailable).map(({ metadata }) => metadata.name))
+  const filled = replicas.filter(
+    ({ metadata, spec }) =>
+      spec.healthyAt !== '' && spec.nodeID !== '' && metadata.deletionTimestamp === undefined,
+  )
+  return [...Map.groupBy(filled, ({ spec }) => spec.volumeName)]
+    .map(([volume, all]) => {
+      const healthy = all.filter(({ spec }) => spec.failedAt === '')
+      const holders = [
+        ...new Set((healthy.length > 0 ? healthy : all).map(({ spec }) => spec.nodeID)),
+      ].toSorted()
+      return {
+        name: claims.get(volume) ?? volume,
+        nodes: holders,
+        available: holders.filter((node) => available.has(node)),
+      }
+    })
+    .toSorted((a, b) => (a.name < b.name ? -1 : 1))
+}
+
+/** The names of the volumes that have data on this Node, and on no other that is available. */
+export const lastReplicasOn = (volumes: readonly LonghornVolume[], node: string): readonly string[] =>
+  volumes
+    .filter(({ nodes, available }) => nodes.includes(node) && available.every((other) => other === node))
+    .map(({ name }) => name)

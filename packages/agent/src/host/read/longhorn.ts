@@ -1,0 +1,40 @@
+import * as z from 'zod'
+import { KubeNodeSchema, type LonghornLists, ReplicaSchema, VolumeSchema } from '../../core/k3s/longhorn.ts'
+import { jsonAs } from '../../core/parse/json-as.ts'
+import type { KubeReader } from '../kube.ts'
+
+/** Where Longhorn's objects are in the Kubernetes API. */
+export const LONGHORN_API = '/apis/longhorn.io/v1beta2'
+
+/** So many Nodes still fit into one answer. */
+const PAGE = 100
+
+/** All pages of a list: empty where the API has no such kind, null where it doesn't answer. */
+const list = async <T>(kube: KubeReader, path: `/${string}`, item: z.ZodType<T>): Promise<T[] | null> => {
+  const schema = z.object({ metadata: z.object({ continue: z.string().default('') }), items: z.array(item) })
+  const items: T[] = []
+  let next = ''
+  do {
+    const query = `limit=${String(PAGE)}${next === '' ? '' : `&continue=${encodeURIComponent(next)}`}`
+    const answer = await kube.look({ who: 'admin', port: 6443 }, `${path}?${query}`)
+    if (answer?.status === 404) return []
+    const page = answer?.status === 200 ? jsonAs(schema, answer.body) : null
+    if (page === null) return null
+    items.push(...page.items)
+    next = page.metadata.continue
+  } while (next !== '')
+  return items
+}
+
+/**
+ * Reads Longhorn's objects on a server. The lists are empty without Longhorn; null where the API doesn't
+ * answer.
+ */
+export const readLonghorn = async (kube: KubeReader): Promise<LonghornLists | null> => {
+  const replicas = await list(kube, `${LONGHORN_API}/replicas`, ReplicaSchema)
+  if (replicas === null) return null
+  if (replicas.length === 0) return { replicas, volumes: [], nodes: [] }
+  const volumes = await list(kube, `${LONGHORN_API}/volumes`, VolumeSchema)
+  const nodes = await list(kube, '/api/v1/nodes', KubeNodeSchema)
+  return volumes === null || nodes === null ? null : { replicas, volumes, nodes }
+}

@@ -1,0 +1,26 @@
+import type { HostTraits } from '@drover/protocol'
+import { longhornVolumes } from '../../core/k3s/longhorn.ts'
+import { readLonghorn } from '../../host/read/longhorn.ts'
+import type { CollectorTools } from '../collector.ts'
+
+const MAX = { groups: 64, nodes: 8, names: 5 }
+
+/**
+ * Longhorn's volumes, grouped by the Nodes that have their data, the least replicated first. Null on an
+ * agent, and where the API doesn't answer or Longhorn has no replicas.
+ */
+export const readLonghornVolumes = async ({
+  host,
+}: CollectorTools): Promise<NonNullable<HostTraits['longhornVolumes']> | null> => {
+  const lists = await readLonghorn(host.kube)
+  if (lists === null || lists.replicas.length === 0) return null
+  return [...Map.groupBy(longhornVolumes(lists), ({ nodes }) => nodes.join(' '))]
+    .map(([nodes, volumes]) => ({
+      nodes: nodes.split(' '),
+      count: volumes.length,
+      names: volumes.slice(0, MAX.names).map(({ name }) => name.slice(0, 200)),
+    }))
+    .filter(({ nodes }) => nodes.length <= MAX.nodes)
+    .toSorted((a, b) => a.nodes.length - b.nodes.length)
+    .slice(0, MAX.groups)
+}

@@ -1,0 +1,101 @@
+import { readManifest } from '@drover/protocol'
+import { LARGE_BAD_MANIFESTS, LARGE_MANIFESTS } from '@drover/test/kit/builders/large-manifests.ts'
+import { faultsOf, GOOD } from '@drover/test/kit/builders/spec-faults.ts'
+import { describe, expect, it } from 'vitest'
+import { parse } from 'yaml'
+import { readObjects } from './manifest-objects.ts'
+import { approvedManifest, manifestSummaries } from './manifest-summary.ts'
+import { parseSpec } from './parse-spec.ts'
+import { createTextCache } from './text-cache.ts'
+
+const HEAD = 'apiVersion: v1\nkind: ConfigMap\nmetadata: { name: a }\n'
+const nested = (depth: number): string => `${'['.repeat(depth)}${']'.repeat(depth)}`
+
+describe('a manifest', () => {
+  it.each(Object.entries(LARGE_MANIFESTS))('with %s is accepted', (_shape, make) => {
+    expect(readObjects(make(50_000)).fault).toBeNull()
+  })
+
+  it.each([
+    ['a duplicate last key', /^line \d{5}: this key is used twice$/],
+    ['a syntax error at the end', /^line \d{5}: a bracket opens here and isn't closed/],
+    ['only open brackets', /^line 4: is nested too deeply$/],
+    ['many large aliases', /^line \d+: its aliases stand for too much text/],
+  ])('with %s is refused', (shape, fault) => {
+    expect(readObjects(LARGE_BAD_MANIFESTS[shape]?.(120_000) ?? '').fault).toMatch(fault)
+  })
+
+  it.each([
+    'a: [\n  1,\n]\nb: {\n  "c": 2\n}',
+    'a: [0644, 0o17, 0x1F, -0x1, 0b1, 1_000, 1e3, .5, -.5, +1, 1., -.inf, .NaN, 1e999, 12345678901234567890]',
+    'a: [True, FALSE, yes, off, NULL, ~, "", 2001-01-01, 1:30, =]\nb:',
+    'a: &x { b: 1 }\nc: { <<: *x, d: *x }',
+    'a: !Ref b\nc: !Map { d: !!str 1 }\ne: !List [f]',
+    'a: |+\r\n  x\r\n\r\nb: >-\r\n  y\r\n  z\r\n',
+    '__proto__: { kind: Secret }\nconstructor: 1\n...\n',
+  ])('has the values that the library for specs reads: %j', (rest) => {
+    const [object] = readObjects(HEAD + rest).objects ?? []
+    expect(object?.fields).toEqual(parse(HEAD + rest, { logLevel: 'silent' }))
+  })
+
+  it.each([
+    ['a: { b: 1, b: 2 }', 'line 4: this key is used twice'],
+    ['a 1\n\nb: 2', 'line 4: a colon is missing after the key: type a: 1'],
+    ['a: 1\nb=2', 'line 5: a key ends with a colon: type b: 2'],
+    ['a:\n\tb: 1', 'line 5: this line is indented with a tab: use spaces'],
+    ['a: *.example.com', 'line 4: no anchor above has this name: a value that starts with * needs quotes'],
+    ['a: &x [*x]', 'line 1: is nested too deeply'],
+    [`a: ${nested(200)}`, 'line 4: is nested too deeply'],
+    ['...\nb: 1', 'line 1: separate documents with a line of three dashes'],
+  ])('names the line and the mistake: %j', (rest, fault) => {
+    expect(readObjects(HEAD + rest).fault).toBe(fault)
+  })
+
+  it('that an earlier release approved keeps its file, although the check refuses it', () => {
+    const text = `${HEAD}a: ${nested(200)}\n`
+    expect(manifestSummaries.get(text).fault).toMatch('nested too deeply')
+    expect(approvedManifest(text).files.map((file) => file.text.endsWith(text))).toEqual([true])
+  })
+
+  it('with more pods than a host watches still has a file that the host accepts', () => {
+    const pods = Array.from(
+      { length: 300 },
+      (_, n) => `{ apiVersion: v1, kind: Pod, metadata: { name: p${n} } }`,
+    )
+    const [file] = approvedManifest(pods.join('\n---\n')).files
+    expect(readManifest(file?.text ?? '')?.pods).toHaveLength(256)
+  })
+
+  it('counts once for each add-on that names its file', () => {
+    const addons = ['a', 'b', 'c'].map((name) => `{ name: ${name}, manifest: a.yaml }`).join(', ')
+    const { faults } = parseSpec(`${GOOD}addons: [${addons}]`, null, { 'a.yaml': HEAD.padEnd(400_000) })
+    expect(faults.map(({ reason }) => reason).join()).toMatch('together are larger than 1 MiB')
+  })
+})
+
+describe('add-on values', () => {
+  const faultOf = (value: string): string =>
+    faultsOf(`${GOOD}addons:\n  - name: traefik\n    values:\n      a: ${value}\n`).join()
+
+  it('can be nested up to a limit', () => {
+    expect(faultOf(nested(90))).toBe('')
+    expect(faultOf(nested(200))).toMatch(/^12:\d+ : this is nested too deeply$/)
+  })
+
+  it('are refused unread where they have more tokens than a spec can have', () => {
+    expect(faultOf(']'.repeat(30_000))).toMatch('more than 4000 lines and values')
+    expect(faultOf(`"${']'.repeat(30_000)}"`)).toBe('')
+  })
+
+  it("aren't repeated in a message where their line is long", () => {
+    expect(faultOf(`@${'a'.repeat(10_000)}`).length).toBeLessThan(500)
+  })
+})
+
+it('a text cache computes each text once, and drops the least recently used', () => {
+  const computed: string[] = []
+  const cache = createTextCache((text) => computed.push(text), 4)
+  for (const text of ['aa', 'bb', 'aa', 'cc', 'aa', 'bb']) cache.get(text)
+  expect(computed).toEqual(['aa', 'bb', 'cc', 'bb'])
+  expect([cache.takeAll().map(([text]) => text), cache.takeAll()]).toEqual([['aa', 'bb'], []])
+})

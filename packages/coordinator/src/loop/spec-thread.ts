@@ -1,0 +1,87 @@
+import { once } from 'node:events'
+import { Worker } from 'node:worker_threads'
+import { chartBodies } from '../core/planner/addons/chart.ts'
+import type { Approved } from '../core/planner/addons/part.ts'
+import { manifestSummaries } from '../core/spec/manifest-summary.ts'
+import { type ParsedSpec, parseSpec } from '../core/spec/parse-spec.ts'
+import { createTurn } from '../turn.ts'
+import type { SpecJobs } from './spec-worker.ts'
+
+/** The code of spec-worker.ts, which the bundler puts in; not defined when the sources run. */
+declare const BUNDLED_SPEC_WORKER: string | undefined
+
+/** Keeps large YAML off the event loop. The planner is synchronous, and finds the results in its caches. */
+export type SpecThread = {
+  /** Does what `parseSpec` does, and caches the summaries of the manifests. */
+  readonly parse: (...input: Parameters<typeof parseSpec>) => Promise<ParsedSpec>
+  /** Caches the files of the add-ons that have many values. */
+  readonly renderCharts: (approved: Approved) => Promise<void>
+}
+
+/** Up to so many characters take a few milliseconds in any shape, which is less than starting a thread. */
+const MAX_INLINE = { spec: 2_048, withCommentsAndFiles: 16_384 }
+/** The thread ends, and frees its memory, when it has had no work for so long. */
+const IDLE_MS = 60_000
+
+const startWorker = (): Worker =>
+  typeof BUNDLED_SPEC_WORKER === 'string'
+    ? new Worker(BUNDLED_SPEC_WORKER, { eval: true, execArgv: [] })
+    : new Worker(new URL('spec-worker.ts', import.meta.url), { execArgv: [] })
+
+/** An anchor can make a short text stand for a long one. */
+const isSmall = (spec: string, files: readonly string[]): boolean => {
+  const all = [spec, ...files].join('\n')
+  if (all.length > MAX_INLINE.withCommentsAndFiles || /&\S/.test(all)) return false
+  return spec.replaceAll(/^ *#.*/gm, '').length <= MAX_INLINE.spec
+}
+
+type RunJob = <K extends keyof SpecJobs>(
+  job: K,
+  input: Parameters<SpecJobs[K]>[0],
+) => Promise<ReturnType<SpecJobs[K]>>
+
+/** Runs one job at a time. A thread that fails rejects its job, and the next job starts a new one. */
+const createRunner = (): RunJob => {
+  const lock = createTurn()
+  let worker: Worker | undefined
+  let idle: NodeJS.Timeout | undefined
+  const stop = (): void => {
+    void worker?.terminate()
+    worker = undefined
+  }
+  return (job, input) =>
+    lock(async () => {
+      clearTimeout(idle)
+      const thread = (worker ??= startWorker())
+      thread.ref()
+      thread.postMessage([job, input])
+      try {
+        const [result] = (await once(thread, 'message')) as [never]
+        thread.unref()
+        idle = setTimeout(stop, IDLE_MS).unref()
+        return result
+      } catch (error) {
+        stop()
+        throw error
+      }
+    })
+}
+
+/** See {@link SpecThread}. The thread starts with the first large input. */
+export const createSpecThread = (): SpecThread => {
+  const run = createRunner()
+  return {
+    parse: async (text, release, files = {}) => {
+      if (isSmall(text, Object.values(files))) return parseSpec(text, release, files)
+      const { parsed, summaries } = await run('parse', [text, release, files])
+      for (const [manifest, summary] of summaries) manifestSummaries.set(manifest, summary)
+      return parsed
+    },
+    renderCharts: async ({ spec, settled }) => {
+      const addons = (spec.addons ?? []).filter(({ manifest }) => manifest === undefined)
+      if (JSON.stringify(addons).length <= MAX_INLINE.spec) return
+      for (const [chart, body] of await run('render', { spec: { ...spec, addons }, settled }))
+        chartBodies.set(chart, body)
+    },
+  }
+}

@@ -1,0 +1,35 @@
+// The entry point of the thread that reads and writes large YAML: see spec-thread.ts.
+import { parentPort } from 'node:worker_threads'
+import { chartBodies } from '../core/planner/addons/chart.ts'
+import { wantedManifests } from '../core/planner/addons/index.ts'
+import type { Approved } from '../core/planner/addons/part.ts'
+import { manifestSummaries, type ManifestSummary } from '../core/spec/manifest-summary.ts'
+import { type ParsedSpec, parseSpec } from '../core/spec/parse-spec.ts'
+
+/**
+ * What the thread can do, each with its input and its result. Results include entries for the planner's
+ * caches.
+ */
+export type SpecJobs = {
+  readonly parse: (input: Parameters<typeof parseSpec>) => {
+    readonly parsed: ParsedSpec
+    readonly summaries: readonly (readonly [string, ManifestSummary])[]
+  }
+  readonly render: (input: Approved) => readonly (readonly [string, string])[]
+}
+
+const JOBS: SpecJobs = {
+  parse: (input) => {
+    const parsed = parseSpec(...input)
+    const manifests = (parsed.spec?.addons ?? []).flatMap(({ manifest }) => manifest ?? [])
+    return { parsed, summaries: manifests.map((text) => [text, manifestSummaries.get(text)]) }
+  },
+  render: (input) => {
+    wantedManifests(input)
+    return chartBodies.takeAll()
+  },
+}
+
+parentPort?.on('message', ([job, input]: readonly [keyof SpecJobs, never]) => {
+  parentPort?.postMessage(JOBS[job](input))
+})
