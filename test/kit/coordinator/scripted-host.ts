@@ -65,7 +65,7 @@ type Truth = OwnFacts
 /** What hosts of one cluster share: the Nodes that its API knows. */
 export type ScriptedNodes = Record<
   string,
-  { ready: boolean; cordoned: boolean; version: string; ip: string; votes?: true }
+  { ready: boolean; cordoned: boolean; version: string; ip: string; votes?: true; given?: string[] }
 >
 
 /** A host that nothing is on. */
@@ -164,6 +164,7 @@ export const carryOutNew = (coordinator: TestCoordinator, host: ScriptedHost, no
 
 type MemberParams = {
   readonly node?: string
+  readonly given?: string[]
   readonly role?: string
   readonly initialises?: boolean
   readonly datastore?: string
@@ -219,6 +220,12 @@ const tellNode = (host: ScriptedHost, nodes: ScriptedNodes): void => {
   else Reflect.deleteProperty(nodes, host.name)
 }
 
+/** An adopted Node starts without labels from Drover, and gets those that an order sets. */
+const labelNode = (host: ScriptedHost, order: Order, nodes: ScriptedNodes): void => {
+  const { node = host.name, given = [] } = paramsOf(order)
+  if (nodes[node] !== undefined && ['k3s.adopt', 'node.label'].includes(order.kind)) nodes[node].given = given
+}
+
 const carryOut = (host: ScriptedHost, order: Order, nodes: ScriptedNodes): void => {
   host.ledger.push(order)
   const failure = host.script(order)
@@ -242,6 +249,7 @@ const carryOut = (host: ScriptedHost, order: Order, nodes: ScriptedNodes): void 
   host.facts = { ...host.facts, ...patch, ...(isJoin(order, host) ? { etcd: 'learner' as const } : {}) }
   if (order.kind === 'etcd.promote') promote(order, nodes)
   tellNode(host, nodes)
+  labelNode(host, order, nodes)
   const result = order.kind === 'kubeconfig.read' ? { sealed: 'c2VhbGVk' } : {}
   host.outbox.set(order.id, {
     order: order.id,
