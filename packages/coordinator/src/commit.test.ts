@@ -1,5 +1,7 @@
 import { sql } from 'kysely'
 import type { HostId } from '@drover/protocol'
+import { buildInput } from '@drover/test/kit/builders/plan-input.ts'
+import { buildSpec } from '@drover/test/kit/builders/spec.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import { enrolHost, makeScriptedHost } from '@drover/test/kit/coordinator/scripted-host.ts'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
@@ -39,12 +41,13 @@ afterEach(() => world.coordinator.remove())
 
 const change = (changes: Changes): Promise<void> => commit(world.coordinator.context, changes)
 
-const CLUSTER = {
+const CLUSTER: ClusterRow = {
   name: 'home',
   uid: 'home.1',
   revision: 1,
-  spec: { snapshots: false },
-  settled: { roles: {} },
+  generation: 1,
+  spec: buildSpec(),
+  settled: buildInput({ hosts: [] }).settled,
   createdAt: 1,
 }
 const run = (id: string, more: Partial<RunRow> = {}): RunRow => ({
@@ -126,7 +129,7 @@ describe('a commit', () => {
     await insertForecast(context.db, FORECAST)
     const fired = `${world.host.id}/sched-snapshot-20260101t0000z/1`
     const steps: readonly Changes[] = [
-      { clusters: [CLUSTER as unknown as ClusterRow], runs: [run('run-a')], orders: [order('ord-a')] },
+      { clusters: [CLUSTER], runs: [run('run-a')], orders: [order('ord-a')] },
       {
         hosts: [{ ...world.host, labels: { site: 'a' } }],
         waits: [{ cluster: 'home', since: new Map([['w', 3]]) }],
@@ -167,7 +170,9 @@ describe('a commit', () => {
     const { context } = world.coordinator
     await insertForecast(context.db, FORECAST)
     await change({ runs: [run('run-a', { endedAt: 2 }), run('run-b', { startedAt: 7 })] })
-    await change({ runs: [run('run-a', { endedAt: 2, state: { kind: 'failed' } as RunRow['state'] })] })
+    await change({
+      runs: [run('run-a', { endedAt: 2, state: { kind: 'failed', said: say('why.snapshot.copy') } })],
+    })
     expect(context.world.runs.get('home')?.id).toBe('run-b')
     expect((await readRun(context.db, 'run-a'))?.state.kind).toBe('failed')
   })

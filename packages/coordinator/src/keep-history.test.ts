@@ -65,6 +65,7 @@ const addCluster = (db: Db, name: string): Promise<void> =>
     name,
     uid: `${name}.1`,
     revision: 1,
+    generation: 1,
     spec: {} as ClusterSpec,
     settled: {} as Settled,
     createdAt: 0,
@@ -111,7 +112,13 @@ describe('the past', () => {
   it('keeps what tells that a person asked for a snapshot, as long as the cluster is there', async () => {
     const { db } = world.opened
     await addCluster(db, 'home')
-    const asked = { params: '{}', asked_by: 'me', asked_at: NOW - 400 * DAY, state: 'done' as const }
+    const asked = {
+      params: '{}',
+      json_version: 1,
+      asked_by: 'me',
+      asked_at: NOW - 400 * DAY,
+      state: 'done' as const,
+    }
     const rows = [
       { id: 'req-key', kind: 'kubeconfig', cluster: 'home', ...asked },
       { id: 'req-kept', kind: 'snapshot', cluster: 'home', ...asked },

@@ -39,7 +39,7 @@ const weekOf = ({ of, beside }: Ids, to: number): readonly string[] => [
    SELECT substr(id, 1, 12) || place.value || '${beside}', cluster, hash, bytes, ${to}, created_by
    FROM first_forecast, place WHERE value BETWEEN 2 AND 3`,
   `INSERT INTO request (id, kind, cluster, params, asked_by, asked_at, state)
-   SELECT 'req-' || substr(id, 5, 10) || '${of}', 'kubeconfig', cluster, '{}', approved_by, ${to}, 'done' FROM first_run`,
+   SELECT 'req-' || substr(id, 5, 10) || '${of}', 'kubeconfig', cluster, '{"sealTo":""}', approved_by, ${to}, 'done' FROM first_run`,
   `INSERT INTO orders (id, run_id, ${ORDER}, created_at, ended_at)
    SELECT substr(id, 1, 12) || char(97 + place.value / 26, 97 + place.value % 26) || '${beside}', NULL, ${ORDER}, ${to}, ${to}
    FROM upkeep, place WHERE value < 28`,

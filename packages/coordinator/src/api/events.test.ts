@@ -91,7 +91,16 @@ describe('server-sent events', () => {
     for (let count = 0; count < 12; count += 1)
       await db
         .insertInto('event')
-        .values(Array.from({ length: 1000 }, () => ({ at: 1, cluster: null, host: null, run: null, said })))
+        .values(
+          Array.from({ length: 1000 }, () => ({
+            at: 1,
+            cluster: null,
+            host: null,
+            run: null,
+            said,
+            json_version: 1,
+          })),
+        )
         .execute()
     const reader = await read('/api/v1/events?after=0')
     await tell('at the end')

@@ -22,8 +22,8 @@ import { settle, type SettleResult } from '../core/planner/settle/settle.ts'
 import type { Caller } from '../core/planner/settle/settle-input.ts'
 import { newId } from '../new-id.ts'
 import { isQuiet } from '../world/is-quiet.ts'
-import { baseOf, type ClusterRow, withLaterFields } from '../store/clusters.ts'
-import { type ForecastRow, insertForecast } from '../store/forecasts.ts'
+import { baseOf, type ClusterRow } from '../store/clusters.ts'
+import { type ForecastRow, insertForecast, readPlan } from '../store/forecasts.ts'
 import { openOrders } from '../world/world.ts'
 import { unmapped } from '../unmapped.ts'
 import { viewOf } from '../world/view.ts'
@@ -244,10 +244,7 @@ const store = async (
 }
 
 /** The content of a stored forecast. */
-export const readContent = (row: ForecastRow): Forecast => {
-  const content = JSON.parse(row.bytes.toString('utf8')) as Forecast
-  return { ...content, spec: withLaterFields(content.spec) }
-}
+export const readContent = (row: ForecastRow): Forecast => readPlan(row)
 
 /** Hosts that a forecast gives a role. */
 export const hostsOf = (content: Forecast): HostId[] => Object.keys(content.settled.roles) as HostId[]

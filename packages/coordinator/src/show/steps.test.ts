@@ -15,7 +15,7 @@ it('reads the steps of a run again for as long as they may change', async () => 
     const forecast = { id: `fc-${id}`, cluster: id, hash: 'f', bytes: Buffer.from('{}'), created_at: 1 }
     await db
       .insertInto('forecast')
-      .values({ ...forecast, created_by: 'me', approved_at: 1, approved_by: 'me' })
+      .values({ ...forecast, created_by: 'me', approved_at: 1, approved_by: 'me', json_version: 1 })
       .execute()
     const run = { id, cluster: id, forecast: forecast.id, attempts: {}, approvedBy: 'me', startedAt: 1 }
     const row: RunRow = { ...run, state, endedAt: state.kind === 'done' ? 2 : null, planned: 1 }

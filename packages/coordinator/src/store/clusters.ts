@@ -1,6 +1,7 @@
 import type { ClusterSpec, Settled, Time } from '@drover/protocol'
 import { beginIdentity, endIdentity } from './cluster-identities.ts'
-import { type Db, fromColumn } from './db.ts'
+import type { Db } from './db.ts'
+import { DOCUMENTS, JSON_VERSION, readJson } from './json/index.ts'
 import { secretId, SNAPSHOT_KEY } from './secrets.ts'
 
 /** What is stored of a cluster: the approved spec and the settled choices. */
@@ -17,27 +18,24 @@ export type ClusterRow = {
   readonly createdAt: Time
 }
 
-/** A spec that was approved before there were schedules has none, until somebody applies one anew. */
-export const withLaterFields = (spec: ClusterSpec): ClusterSpec => ({
-  ...spec,
-  snapshots: (spec as Partial<ClusterSpec>).snapshots ?? false,
-})
-
 /** What a plan records of the cluster that it is made from. Approval compares it with the current one. */
 export const baseOf = (cluster: Pick<ClusterRow, 'uid' | 'generation'> | undefined): string =>
   cluster === undefined ? 'none' : `${cluster.uid}/${String(cluster.generation)}`
 
 /** All clusters. */
 export const readClusters = async (db: Db): Promise<ClusterRow[]> =>
-  (await db.selectFrom('cluster').selectAll().execute()).map((row) => ({
-    name: row.name,
-    uid: row.uid,
-    revision: row.revision,
-    generation: row.generation,
-    spec: withLaterFields(fromColumn<ClusterSpec>(row.spec)),
-    settled: fromColumn<Settled>(row.settled),
-    createdAt: row.created_at,
-  }))
+  (await db.selectFrom('cluster').selectAll().execute()).map((row) => {
+    const ref = { table: 'cluster', id: row.name, version: row.json_version }
+    return {
+      name: row.name,
+      uid: row.uid,
+      revision: row.revision,
+      generation: row.generation,
+      spec: readJson(DOCUMENTS.spec, row.spec, ref),
+      settled: readJson(DOCUMENTS.choices, row.settled, ref),
+      createdAt: row.created_at,
+    }
+  })
 
 /** Stores a cluster whole. */
 export const writeCluster = async (db: Db, row: ClusterRow): Promise<void> => {
@@ -49,6 +47,7 @@ export const writeCluster = async (db: Db, row: ClusterRow): Promise<void> => {
     spec: JSON.stringify(row.spec),
     settled: JSON.stringify(row.settled),
     created_at: row.createdAt,
+    json_version: JSON_VERSION,
   }
   await beginIdentity(db, row)
   await db

@@ -1,7 +1,10 @@
 import type { Event, Said, Time } from '@drover/protocol'
+import type { Selectable } from 'kysely'
 import type { LogWanted } from './audit.ts'
 import { firstLineOf } from './cluster-identities.ts'
-import { type Db, fromColumn } from './db.ts'
+import type { Db } from './db.ts'
+import { DOCUMENTS, JSON_VERSION, readJson } from './json/index.ts'
+import type { Schema } from './schema.ts'
 
 /** What happened, before it has a number. */
 export type NewEvent = {
@@ -14,6 +17,11 @@ export type NewEvent = {
 
 const KEEP = 100_000
 
+const fromRow = ({ said, json_version, ...row }: Selectable<Schema['event']>): Event => ({
+  ...row,
+  said: readJson(DOCUMENTS.message, said, { table: 'event', id: row.seq, version: json_version }),
+})
+
 /** Appends an event and returns it with its number. */
 export const appendEvent = async (db: Db, event: NewEvent): Promise<Event> => {
   const row = {
@@ -24,7 +32,7 @@ export const appendEvent = async (db: Db, event: NewEvent): Promise<Event> => {
   }
   const { seq } = await db
     .insertInto('event')
-    .values({ ...row, said: JSON.stringify(event.said) })
+    .values({ ...row, said: JSON.stringify(event.said), json_version: JSON_VERSION })
     .returning('seq')
     .executeTakeFirstOrThrow()
   if (seq % 1000 === 0)
@@ -48,14 +56,7 @@ export const readEvents = async (db: Db, after: number, limit: number): Promise<
     .orderBy('seq')
     .limit(limit)
     .execute()
-  return rows.map((row) => ({
-    seq: row.seq,
-    at: row.at,
-    cluster: row.cluster,
-    host: row.host,
-    run: row.run,
-    said: fromColumn<Said>(row.said),
-  }))
+  return rows.map(fromRow)
 }
 
 /** The number of the newest event, 0 where there is none. */
@@ -91,12 +92,5 @@ export const readEventsBack = async (
     .orderBy('seq', 'desc')
     .limit(limit)
     .execute()
-  return rows.map((row) => ({
-    seq: row.seq,
-    at: row.at,
-    cluster: row.cluster,
-    host: row.host,
-    run: row.run,
-    said: fromColumn<Said>(row.said),
-  }))
+  return rows.map(fromRow)
 }

@@ -4,10 +4,13 @@ import { sql } from 'kysely'
 import { isOfLatest } from './cluster-identities.ts'
 import { baseOf } from './clusters.ts'
 import type { Db } from './db.ts'
+import { DOCUMENTS, JSON_VERSION, readJson, rowError, type RowRef } from './json/index.ts'
 import type { Schema } from './schema.ts'
 
 /** A stored forecast: its exact bytes and their SHA-256. */
-export type ForecastRow = Omit<Schema['forecast'], 'base_revision'> & {
+export type ForecastRow = Omit<Schema['forecast'], 'base_revision' | 'json_version'> & {
+  /** Absent in a row that isn't stored yet, which has the present version. */
+  readonly json_version?: number
   /** The revision of its cluster that it was made from; null: none was recorded. */
   readonly base: string | null
 }
@@ -19,16 +22,32 @@ const PACKED_FROM = 1_000
 const MADE = sql`forecast.rowid`
 
 const pack = ({ base, bytes, ...row }: ForecastRow): Schema['forecast'] => ({
+  json_version: JSON_VERSION,
   ...row,
   base_revision: base,
   bytes: bytes.length < PACKED_FROM ? bytes : gzipSync(bytes),
 })
+
+const refOf = ({ id, json_version = JSON_VERSION }: Pick<ForecastRow, 'id' | 'json_version'>): RowRef => ({
+  table: 'forecast',
+  id,
+  version: json_version,
+})
+
 /** A forecast is JSON, which never begins as gzip does. */
 const unpack = (stored: Schema['forecast'] | undefined): ForecastRow | null => {
   if (stored === undefined) return null
   const { base_revision: base, bytes, ...row } = stored
-  return { ...row, base, bytes: bytes[0] === 0x1f ? gunzipSync(bytes) : bytes }
+  try {
+    return { ...row, base, bytes: bytes[0] === 0x1f ? gunzipSync(bytes) : bytes }
+  } catch {
+    throw rowError(refOf(row), "is invalid (plan: it can't be decompressed)")
+  }
 }
+
+/** The plan that a row holds, upgraded and validated. The row's bytes stay as they are. */
+export const readPlan = (row: ForecastRow): Forecast =>
+  readJson(DOCUMENTS.plan, row.bytes.toString('utf8'), refOf(row))
 
 /** Stores a forecast. */
 export const insertForecast = async (db: Db, row: ForecastRow): Promise<void> => {

@@ -1,14 +1,6 @@
-import {
-  BARE_TOLD,
-  type HostFactsMessage,
-  type HostId,
-  type Inventory,
-  type NodeSeen,
-  type Said,
-  type SectionName,
-  type Time,
-} from '@drover/protocol'
-import { type Db, fromColumn } from './db.ts'
+import type { HostFactsMessage, HostId, Inventory, NodeSeen, Said, SectionName, Time } from '@drover/protocol'
+import type { Db } from './db.ts'
+import { DOCUMENTS, JSON_VERSION, readJson, type RowRef } from './json/index.ts'
 import type { Schema } from './schema.ts'
 
 /** Hashes that tell one machine from another. */
@@ -88,13 +80,10 @@ const toColumns = (row: HostRow): Schema['host'] => ({
   findings: JSON.stringify(row.findings),
   inventory: JSON.stringify(row.inventory),
   facts: row.facts === null ? null : JSON.stringify(row.facts),
+  json_version: JSON_VERSION,
 })
 
-/** Facts that came with a later version than the one that stored them are as on a bare host. */
-const withLater = ({ value, ...seen }: StoredFacts): StoredFacts => ({
-  value: { ...value, facts: { ...BARE_TOLD, ...value.facts } },
-  ...seen,
-})
+const refOf = ({ id, json_version }: Schema['host']): RowRef => ({ table: 'host', id, version: json_version })
 
 const fromColumns = (row: Schema['host']): HostRow => ({
   id: row.id as HostId,
@@ -103,7 +92,7 @@ const fromColumns = (row: Schema['host']): HostRow => ({
   sealKey: new Uint8Array(row.seal_key),
   sealSerial: row.seal_serial,
   state: row.state,
-  labels: fromColumn(row.labels),
+  labels: readJson(DOCUMENTS.labels, row.labels, refOf(row)),
   role: row.role,
   clusterLimit: row.cluster_limit,
   tokenId: row.token_id,
@@ -111,14 +100,14 @@ const fromColumns = (row: Schema['host']): HostRow => ({
   hostname: row.hostname,
   agentVersion: row.agent_version,
   capability: row.capability,
-  machine: fromColumn(row.machine),
+  machine: readJson(DOCUMENTS.machine, row.machine, refOf(row)),
   bootCount: row.boot_count,
   journalCount: row.journal_count,
   enrolledAt: row.enrolled_at,
   lastSeen: row.last_seen,
-  findings: fromColumn(row.findings),
-  inventory: fromColumn(row.inventory),
-  facts: row.facts === null ? null : withLater(fromColumn(row.facts)),
+  findings: readJson(DOCUMENTS.findings, row.findings, refOf(row)),
+  inventory: readJson(DOCUMENTS.inventory, row.inventory, refOf(row)),
+  facts: row.facts === null ? null : readJson(DOCUMENTS.facts, row.facts, refOf(row)),
 })
 
 /** All hosts, also revoked ones. */

@@ -1,5 +1,6 @@
 import { DroverError, type Time } from '@drover/protocol'
-import { type Db, fromColumn } from './db.ts'
+import type { Db } from './db.ts'
+import { DOCUMENTS, JSON_VERSION, readJson, type RowRef } from './json/index.ts'
 import type { Schema } from './schema.ts'
 
 /** What is stored of a join token: the public half of the key that its secret derives, never the secret. */
@@ -31,6 +32,7 @@ export const insertJoinToken = async (db: Db, row: JoinTokenRow): Promise<void> 
       cluster: row.cluster,
       cidrs: JSON.stringify(row.cidrs),
       labels: JSON.stringify(row.labels),
+      json_version: JSON_VERSION,
       approve: row.approve,
       replaces: row.replaces,
       created_by: row.createdBy,
@@ -83,14 +85,20 @@ export const revokeJoinToken = async (db: Db, id: string, now: Time): Promise<bo
   return result.numUpdatedRows === 1n
 }
 
+const refOf = ({ id, json_version }: Schema['join_token']): RowRef => ({
+  table: 'join_token',
+  id,
+  version: json_version,
+})
+
 const fromRow = (row: Schema['join_token']): JoinTokenRow => ({
   id: row.id,
   publicKey: new Uint8Array(row.public_key),
   usesLeft: row.uses_left,
   role: row.role,
   cluster: row.cluster,
-  cidrs: fromColumn(row.cidrs),
-  labels: fromColumn(row.labels),
+  cidrs: readJson(DOCUMENTS.cidrs, row.cidrs, refOf(row)),
+  labels: readJson(DOCUMENTS.labels, row.labels, refOf(row)),
   approve: row.approve,
   replaces: row.replaces,
   createdBy: row.created_by,

@@ -1,9 +1,8 @@
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import { type ClusterSpec, NO_FIREWALL, type Settled } from '@drover/protocol'
+import { NO_FIREWALL } from '@drover/protocol'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import { enrolSite } from '@drover/test/kit/coordinator/drive.ts'
 import { storeTold } from '../store-told.ts'
-import { readClusters, writeCluster } from './clusters.ts'
 import type { Db } from './db.ts'
 
 const world = {} as { coordinator: TestCoordinator }
@@ -41,18 +40,4 @@ it.each([
     binary: null,
     [name]: without,
   })
-})
-
-it('a spec that was approved before there were schedules has none', async () => {
-  const { db } = world.coordinator.context
-  const spec = { cluster: 'home' } as unknown as ClusterSpec
-  await writeCluster(db, {
-    name: 'home',
-    uid: 'home.1',
-    revision: 1,
-    spec,
-    settled: {} as Settled,
-    createdAt: 0,
-  })
-  expect((await readClusters(db)).map((row) => row.spec.snapshots)).toEqual([false])
 })

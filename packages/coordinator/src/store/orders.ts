@@ -1,7 +1,8 @@
 import type { HostId, StepClass, Time } from '@drover/protocol'
 import type { OrderState } from '../core/run/order.ts'
 import { isOfLatest } from './cluster-identities.ts'
-import { type Db, fromColumn } from './db.ts'
+import type { Db } from './db.ts'
+import { DOCUMENTS, JSON_VERSION, readJson } from './json/index.ts'
 import type { Schema } from './schema.ts'
 
 /** What is stored of an order: its exact signed bytes and where it stands. */
@@ -43,9 +44,12 @@ export const writeOrder = async (db: Db, row: OrderRow): Promise<void> => {
       signature: Buffer.from(row.signature),
       created_at: row.createdAt,
       ended_at: row.endedAt,
+      json_version: JSON_VERSION,
     })
     .onConflict((on) =>
-      on.column('id').doUpdateSet({ state: JSON.stringify(row.state), ended_at: row.endedAt }),
+      on
+        .column('id')
+        .doUpdateSet({ state: JSON.stringify(row.state), ended_at: row.endedAt, json_version: JSON_VERSION }),
     )
     .execute()
 }
@@ -81,7 +85,7 @@ export const readOrdersOfRuns = async (
   const rows = await db
     .selectFrom('orders')
     .select(['id', 'run_id', 'request_id', 'cluster', 'host_id', 'kind', 'action_key', 'class'])
-    .select(['change_host', 'attempt', 'state', 'created_at', 'ended_at'])
+    .select(['change_host', 'attempt', 'state', 'created_at', 'ended_at', 'json_version'])
     .where('run_id', 'in', runs)
     .orderBy('created_at')
     .orderBy('id')
@@ -105,7 +109,11 @@ const seenIn = (row: Omit<Schema['orders'], 'bytes' | 'signature'>): OrderSeen =
   class: row.class as StepClass,
   change: row.change_host as HostId | null,
   attempt: row.attempt,
-  state: fromColumn<OrderState>(row.state),
+  state: readJson(DOCUMENTS.orderState, row.state, {
+    table: 'orders',
+    id: row.id,
+    version: row.json_version,
+  }),
   createdAt: row.created_at,
   endedAt: row.ended_at,
 })

@@ -1,7 +1,10 @@
 import { DroverError, type Receiver } from '@drover/protocol'
 import { boxAtRest, openAtRest } from '@drover/protocol/node'
 import type { Notice } from '../core/notify/notices.ts'
-import { type Db, fromColumn } from './db.ts'
+import type { Db } from './db.ts'
+import { DOCUMENTS, JSON_VERSION, readJson } from './json/index.ts'
+import type { Schema } from './schema.ts'
+import { transact } from './transact.ts'
 
 /** A stored receiver: what anybody may see of it, its secrets, and what it has been told or is to be. */
 export type ReceiverRow = {
@@ -25,18 +28,26 @@ export const openAddress = async (
   const opened = await openAtRest(new Uint8Array(boxed), `receiver/${name}`, kek)
   if (opened === null)
     throw new Error("the coordinator can't decrypt its address: remove it, and add it again")
-  return fromColumn<Address>(Buffer.from(opened).toString())
+  // It is encrypted once and never written again, so it has the first version.
+  return readJson(DOCUMENTS.address, Buffer.from(opened).toString(), {
+    table: 'receiver',
+    id: name,
+    version: 1,
+  })
+}
+
+const fromRow = ({ name, shown, boxed, notices, json_version }: Schema['receiver']): ReceiverRow => {
+  const ref = { table: 'receiver', id: name, version: json_version }
+  return {
+    shown: readJson(DOCUMENTS.receiver, shown, ref),
+    boxed,
+    notices: readJson(DOCUMENTS.notices, notices, ref),
+  }
 }
 
 /** All receivers, by name. */
 export const readReceivers = async (db: Db): Promise<readonly ReceiverRow[]> =>
-  (await db.selectFrom('receiver').selectAll().orderBy('name').execute()).map(
-    ({ shown, boxed, notices }) => ({
-      shown: fromColumn<Receiver>(shown),
-      boxed,
-      notices: fromColumn<Notice[]>(notices),
-    }),
-  )
+  (await db.selectFrom('receiver').selectAll().orderBy('name').execute()).map(fromRow)
 
 /** Stores a new one; throws resource.conflict where its name is taken. */
 export const insertReceiver = async (
@@ -45,7 +56,13 @@ export const insertReceiver = async (
 ): Promise<void> => {
   const { numInsertedOrUpdatedRows } = await db
     .insertInto('receiver')
-    .values({ name: shown.name, shown: JSON.stringify(shown), boxed, notices: '[]' })
+    .values({
+      name: shown.name,
+      shown: JSON.stringify(shown),
+      boxed,
+      notices: '[]',
+      json_version: JSON_VERSION,
+    })
     .onConflict((on) => on.doNothing())
     .executeTakeFirst()
   if (numInsertedOrUpdatedRows !== 1n)
@@ -53,16 +70,22 @@ export const insertReceiver = async (
 }
 
 /** Stores how it went for one, unless that has been removed meanwhile. */
-export const updateReceiver = async (
+export const updateReceiver = (
   db: Db,
   { shown, boxed }: ReceiverRow,
   notices?: readonly Notice[],
 ): Promise<void> =>
-  void (await db
-    .updateTable('receiver')
-    .set({ shown: JSON.stringify(shown), ...(notices && { notices: JSON.stringify(notices) }) })
-    .where('boxed', '=', boxed)
-    .execute())
+  transact(db, async (trx) => {
+    const row = await trx.selectFrom('receiver').selectAll().where('boxed', '=', boxed).executeTakeFirst()
+    if (row === undefined) return
+    // The row has one version for both columns, so both are written.
+    const json = { shown: JSON.stringify(shown), notices: JSON.stringify(notices ?? fromRow(row).notices) }
+    await trx
+      .updateTable('receiver')
+      .set({ ...json, json_version: JSON_VERSION })
+      .where('name', '=', row.name)
+      .execute()
+  })
 
 /** Removes one. */
 export const deleteReceiver = async (db: Db, name: string): Promise<void> =>

@@ -1,6 +1,7 @@
-import { type Json, type Request, type RequestId, REQUESTS, type Time } from '@drover/protocol'
+import type { Request, RequestId, Time } from '@drover/protocol'
 import { isOfLatest } from './cluster-identities.ts'
-import { type Db, fromColumn } from './db.ts'
+import type { Db } from './db.ts'
+import { JSON_VERSION, readJson, REQUEST_DOCUMENTS, rowError } from './json/index.ts'
 import type { Schema } from './schema.ts'
 
 /** A stored request: with its cluster, what became of it and the (sealed) answer. */
@@ -17,6 +18,7 @@ export const writeRequest = async (db: Db, row: RequestRow): Promise<void> => {
     state: row.state,
     message: row.message,
     answer: row.answer,
+    json_version: JSON_VERSION,
   }
   await db
     .insertInto('request')
@@ -86,12 +88,19 @@ export const forgetAnswers = async (db: Db, before: Time): Promise<void> => {
 }
 
 /** What an older coordinator left out of the params is as their schema says. */
+const paramsOf = ({ id, kind, params, json_version }: Schema['request']): unknown => {
+  const ref = { table: 'request', id, version: json_version }
+  const document = REQUEST_DOCUMENTS.get(kind)
+  if (document === undefined) throw rowError(ref, `has the unknown kind ${kind}`)
+  return readJson(document, params, ref)
+}
+
 const fromRow = (row: Schema['request']): RequestRow =>
   ({
     id: row.id,
     kind: row.kind,
     cluster: row.cluster,
-    params: REQUESTS[row.kind].params.parse(fromColumn<Json>(row.params)),
+    params: paramsOf(row),
     askedBy: row.asked_by,
     askedAt: row.asked_at,
     state: row.state,

@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest'
 import type { ClusterSpec, Settled } from '@drover/protocol'
 import { type ClusterRow, writeCluster } from './clusters.ts'
 import { approveForecast, insertForecast, readForecast, readPendingForecasts } from './forecasts.ts'
+import { JSON_VERSION } from './json/index.ts'
 import { readLastRuns, readRun, readRuns, type RunRow, writeRun } from './runs.ts'
 
 const world = useStore()
@@ -22,6 +23,7 @@ const CLUSTER: ClusterRow = {
   name: 'home',
   uid: 'home.1',
   revision: 1,
+  generation: 3,
   spec: {} as ClusterSpec,
   settled: {} as Settled,
   createdAt: 0,
@@ -55,7 +57,7 @@ describe('forecasts and runs', () => {
       approved_at: 2,
       approved_by: 'me',
       cluster_uid: 'home.1',
-      json_version: 1,
+      json_version: JSON_VERSION,
       quiet: 0,
     })
     expect([...(await readPendingForecasts(db, 'home'))]).toEqual([])

@@ -1,6 +1,7 @@
 import type { Run, Time } from '@drover/protocol'
 import { isOfLatest } from './cluster-identities.ts'
-import { type Db, fromColumn } from './db.ts'
+import type { Db } from './db.ts'
+import { DOCUMENTS, JSON_VERSION, readJson, type RowRef } from './json/index.ts'
 import type { Schema } from './schema.ts'
 
 /** A stored run: the nouns' Run with its cluster, who approved it and when it began and ended. */
@@ -30,12 +31,14 @@ export const writeRun = async (db: Db, row: RunRow): Promise<void> => {
       started_at: row.startedAt,
       ended_at: row.endedAt,
       planned: row.planned ?? null,
+      json_version: JSON_VERSION,
     })
     .onConflict((on) =>
       on.column('id').doUpdateSet({
         state: JSON.stringify(row.state),
         spent: JSON.stringify(row.attempts),
         ended_at: row.endedAt,
+        json_version: JSON_VERSION,
       }),
     )
     .execute()
@@ -86,12 +89,14 @@ export const readRun = async (db: Db, id: string): Promise<RunRow | null> => {
   return row === undefined ? null : fromRow(row)
 }
 
+const refOf = ({ id, json_version }: Schema['run']): RowRef => ({ table: 'run', id, version: json_version })
+
 const fromRow = (row: Schema['run']): RunRow => ({
   id: row.id,
   cluster: row.cluster,
   forecast: row.forecast_id,
-  state: fromColumn<Run['state']>(row.state),
-  attempts: fromColumn<Run['attempts']>(row.spent),
+  state: readJson(DOCUMENTS.runState, row.state, refOf(row)),
+  attempts: readJson(DOCUMENTS.attempts, row.spent, refOf(row)),
   approvedBy: row.approved_by,
   startedAt: row.started_at,
   endedAt: row.ended_at,

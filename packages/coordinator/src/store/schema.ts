@@ -2,9 +2,11 @@ import type { ApiRole, AuditEntry, Request } from '@drover/protocol'
 import type { Generated } from 'kysely'
 
 type Json = string
+/** The version of the JSON in a row's columns; see `json/upgrades.ts`. */
+type Versioned = { json_version: number }
 /** The UID of the cluster that `cluster` names. A trigger fills it; null: none, or it isn't created yet. */
 type Owned = { cluster_uid?: string | null | undefined }
-type Hosts = {
+type Hosts = Versioned & {
   id: string
   name: string
   public_key: Buffer
@@ -28,7 +30,7 @@ type Hosts = {
   inventory: Json
   facts: Json | null
 }
-type JoinTokens = {
+type JoinTokens = Versioned & {
   id: string
   public_key: Buffer
   uses_left: number
@@ -54,7 +56,7 @@ type ApiTokens = {
   cluster: string | null
   created_by: string | null
 }
-type Orders = {
+type Orders = Versioned & {
   id: string
   run_id: string | null
   request_id: string | null
@@ -71,7 +73,7 @@ type Orders = {
   created_at: number
   ended_at: number | null
 }
-type Requests = {
+type Requests = Versioned & {
   id: string
   kind: Request['kind']
   cluster: string
@@ -85,12 +87,12 @@ type Requests = {
 
 /** Tables and columns as queries see them. */
 export type Schema = {
-  setting: { key: string; value: Json }
+  setting: Versioned & { key: string; value: Json }
   host: Hosts
   join_token: JoinTokens & Owned
   token_spend: { token_id: string; host_id: string; at: number }
   api_token: ApiTokens & Owned
-  cluster: {
+  cluster: Versioned & {
     name: string
     uid: string
     revision: number
@@ -109,30 +111,32 @@ export type Schema = {
     first_audit: Generated<number>
   }
   secret: { id: string; boxed: Buffer; created_at: number }
-  forecast: Owned & {
-    id: string
-    cluster: string
-    hash: string
-    bytes: Buffer
-    created_at: number
-    created_by: string
-    approved_at: number | null
-    approved_by: string | null
-    /** 1: nothing would change by it, so that nobody has to approve it. */
-    quiet?: 0 | 1 | undefined
-    base_revision: string | null
-  }
-  run: Owned & {
-    id: string
-    cluster: string
-    forecast_id: string
-    state: Json
-    spent: Json
-    approved_by: string
-    started_at: number
-    ended_at: number | null
-    planned: number | null
-  }
+  forecast: Owned &
+    Versioned & {
+      id: string
+      cluster: string
+      hash: string
+      bytes: Buffer
+      created_at: number
+      created_by: string
+      approved_at: number | null
+      approved_by: string | null
+      /** 1: nothing would change by it, so that nobody has to approve it. */
+      quiet?: 0 | 1 | undefined
+      base_revision: string | null
+    }
+  run: Owned &
+    Versioned & {
+      id: string
+      cluster: string
+      forecast_id: string
+      state: Json
+      spent: Json
+      approved_by: string
+      started_at: number
+      ended_at: number | null
+      planned: number | null
+    }
   orders: Orders & Owned
   request: Requests & Owned
   wait: { cluster: string; key: string; since: number }
@@ -153,7 +157,7 @@ export type Schema = {
     host_id: string | null
     word: 'asked' | 'shared' | 'alone'
   }
-  event: {
+  event: Versioned & {
     seq: Generated<number>
     at: number
     cluster: string | null
@@ -162,7 +166,7 @@ export type Schema = {
     said: Json
   }
   /** What is known of a plan beside its bytes: its spec as it was written, and who threw it away. */
-  forecast_note: { id: string; spec: Json | null; discarded_by: string | null }
+  forecast_note: Versioned & { id: string; spec: Json | null; discarded_by: string | null }
   /** Cookie and key are there as SHA-256. */
   session: {
     cookie: string
@@ -174,6 +178,6 @@ export type Schema = {
     ends_at: number
   }
   audit: AuditEntry
-  receiver: { name: string; shown: Json; boxed: Buffer; notices: Json }
+  receiver: Versioned & { name: string; shown: Json; boxed: Buffer; notices: Json }
   idempotency: { key: string; principal: string; digest: string; status: number; body: string; at: number }
 }

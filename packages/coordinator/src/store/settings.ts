@@ -1,10 +1,16 @@
-import { type Db, fromColumn } from './db.ts'
+import type { Db } from './db.ts'
+import { JSON_VERSION, readJson, settingDocument } from './json/index.ts'
 import { transact } from './transact.ts'
 
-/** A stored setting, or null. */
+/** A stored setting, or null. `T` is the type that `json/documents.ts` validates for this key. */
 export const readSetting = async <T>(db: Db, key: string): Promise<T | null> => {
-  const row = await db.selectFrom('setting').select('value').where('key', '=', key).executeTakeFirst()
-  return row === undefined ? null : fromColumn<T>(row.value)
+  const row = await db.selectFrom('setting').selectAll().where('key', '=', key).executeTakeFirst()
+  if (row === undefined) return null
+  return readJson(settingDocument(key), row.value, {
+    table: 'setting',
+    id: key,
+    version: row.json_version,
+  }) as T
 }
 
 /** A value by its key; it is kept as JSON. */
@@ -12,11 +18,11 @@ export type Setting = { readonly key: string; readonly value: unknown }
 
 /** Stores a setting. */
 export const writeSetting = async (db: Db, { key, value }: Setting): Promise<void> => {
-  const row = { key, value: JSON.stringify(value) }
+  const row = { key, value: JSON.stringify(value), json_version: JSON_VERSION }
   await db
     .insertInto('setting')
     .values(row)
-    .onConflict((on) => on.column('key').doUpdateSet({ value: row.value }))
+    .onConflict((on) => on.column('key').doUpdateSet(row))
     .execute()
 }
 

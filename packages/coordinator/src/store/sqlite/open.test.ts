@@ -36,9 +36,9 @@ describe('the database file', () => {
         .values({ cluster: 'home', key: 'k', since: 'soon' as never })
         .execute(),
     ).rejects.toThrow('cannot store TEXT value in INTEGER column')
-    await expect(db.insertInto('setting').values({ key: 'k', value: '{' }).execute()).rejects.toThrow(
-      'CHECK constraint failed',
-    )
+    await expect(
+      db.insertInto('setting').values({ key: 'k', value: '{', json_version: 1 }).execute(),
+    ).rejects.toThrow('CHECK constraint failed')
   })
 
   it('is refused where it was written by a newer Drover, and left as it is', async () => {

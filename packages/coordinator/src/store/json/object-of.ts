@@ -1,0 +1,31 @@
+import * as z from 'zod'
+import type { Said } from '@drover/protocol'
+
+/** The schema of a stored object. The compiler asks for each required field of `T`; unknown fields are kept. */
+export const objectOf = <T>(fields: { readonly [K in keyof T]: z.ZodType }): z.ZodType<T> =>
+  z.looseObject(fields as z.ZodRawShape) as z.ZodType<T>
+
+/** The schema of a stored union that `kind` tells apart, from the other fields of each kind. */
+export const kindsOf = <T extends { readonly kind: string }>(kinds: {
+  readonly [K in T['kind']]: z.ZodRawShape
+}): z.ZodType<T> => {
+  const options = Object.entries<z.ZodRawShape>(kinds).map(([kind, fields]) =>
+    z.looseObject({ kind: z.literal(kind), ...fields }),
+  )
+  return z.discriminatedUnion('kind', options as unknown as [z.ZodObject]) as unknown as z.ZodType<T>
+}
+
+/** A stored object whose values all have one schema. */
+export const mapOf = <T>(value: z.ZodType<T>): z.ZodType<Record<string, T>> => z.record(z.string(), value)
+
+/** An object whose fields its reader checks, or passes on as they are. It isn't copied. */
+export const ANY_OBJECT: z.ZodType = z.custom(
+  (value) => typeof value === 'object' && value !== null && !Array.isArray(value),
+  'expected an object',
+)
+
+/** A list of strings. */
+export const STRINGS: z.ZodType<string[]> = z.array(z.string())
+
+/** A stored message. Any code is accepted, because history outlives the table of messages. */
+export const MESSAGE: z.ZodType<Said> = objectOf<Said>({ code: z.string(), args: ANY_OBJECT })

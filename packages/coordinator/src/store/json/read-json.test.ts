@@ -1,0 +1,102 @@
+import { createHash } from 'node:crypto'
+import { call } from '@drover/test/kit/coordinator/call.ts'
+import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
+import { sql } from 'kysely'
+import { expect, it } from 'vitest'
+import { readPlan, readForecast } from '../forecasts.ts'
+import { loadWorld } from '../../world/load.ts'
+import { readClusters } from '../clusters.ts'
+import { readEvents } from '../events.ts'
+import { readSetting } from '../settings.ts'
+import { JSON_VERSION } from './index.ts'
+
+const world = useSite()
+
+const run = (statement: string): Promise<unknown> => sql.raw(statement).execute(world.coordinator.context.db)
+
+const readAll = async (): Promise<void> => {
+  const { db, now, copies } = world.coordinator.context
+  await loadWorld(db, now(), copies)
+  await readEvents(db, 0, 100)
+  await readSetting(db, 'epoch')
+}
+
+/** Table, column, a change of its JSON, and how the error describes the result. */
+const DAMAGE = [
+  ['cluster', 'spec', "json_set(spec, '$.servers.count', 'three')", 'spec, field servers.count'],
+  ['cluster', 'spec', "json_remove(spec, '$.snapshots')", 'spec, field snapshots'],
+  ['cluster', 'settled', "json_remove(settled, '$.roles')", 'resolved config, field roles'],
+  ['run', 'state', `'{"kind":"asking"}'`, 'run state, field said'],
+  ['run', 'spent', "'[]'", 'attempts'],
+  ['orders', 'state', `'{"kind":"flying"}'`, 'order state, field kind'],
+  ['host', 'labels', `'{"role":1}'`, 'labels, field role'],
+  [
+    'host',
+    'inventory',
+    "json_set(inventory, '$.sections.hardware', 1)",
+    'inventory, field sections.hardware',
+  ],
+  ['event', 'said', "'null'", 'message'],
+  ['setting', 'value', `'"one"'`, 'setting'],
+] as const
+
+it('names the table, the row and the field of JSON that is invalid', async () => {
+  await world.begin()
+  await world.coordinator.plan()
+  await readAll()
+  for (const [table, column, damaged, what] of DAMAGE) {
+    await run('SAVEPOINT intact')
+    await run(`UPDATE ${table} SET ${column} = ${damaged}`)
+    const start = `^row [\\w-]+ of table ${table} in the coordinator's database is invalid`
+    await expect(readAll()).rejects.toThrow(new RegExp(`${start} \\(${what}.*drover-coordinator restore`))
+    await run('ROLLBACK TO intact')
+    await run('RELEASE intact')
+  }
+})
+
+it('refuses a row that a newer version wrote', async () => {
+  await world.begin()
+  await run(`UPDATE cluster SET json_version = ${String(JSON_VERSION + 1)}`)
+  await expect(readAll()).rejects.toThrow(/^row home of table cluster .* newer version of Drover/)
+})
+
+it('reads a spec of version 1 that has no schedule as one without snapshots', async () => {
+  await world.begin()
+  await run("UPDATE cluster SET json_version = 1, spec = json_remove(spec, '$.snapshots')")
+  expect((await readClusters(world.coordinator.context.db)).map(({ spec }) => spec.snapshots)).toEqual([
+    false,
+  ])
+})
+
+it('upgrades a plan of version 1 in memory, and approves it by the hash of its unchanged bytes', async () => {
+  const { db } = world.coordinator.context
+  const made = await world.forecast()
+  const id = String(made.json['id'])
+  const bytes = Buffer.from(String((await readForecast(db, id))?.bytes).replace('"snapshots":false,', ''))
+  const hash = createHash('sha256').update(bytes).digest('hex')
+  expect(hash).not.toBe(made.json['hash'])
+  await db.updateTable('forecast').set({ bytes, hash, json_version: 1 }).execute()
+  expect((await world.approve({ ...made, json: { id, hash } })).status).toBe(201)
+  const row = await readForecast(db, id)
+  expect(row).toMatchObject({ bytes, hash, json_version: 1 })
+  expect(row && readPlan(row).spec.snapshots).toBe(false)
+})
+
+it.each([
+  ['{"cluster":"home"}', 'plan, field spec'],
+  ['{"cluster"', 'plan: not JSON'],
+  ['\u001f', "plan: it can't be decompressed"],
+])('names a damaged plan in the API, and does not approve it (%j)', async (text, what) => {
+  const made = await world.forecast()
+  const id = String(made.json['id'])
+  await world.coordinator.context.db
+    .updateTable('forecast')
+    .set({ bytes: Buffer.from(text) })
+    .execute()
+  const message = `row ${id} of table forecast in the coordinator's database is invalid (${what}`
+  for (const answer of [
+    await call(world.coordinator, `GET /api/v1/forecasts/${id}`, { token: world.admin }),
+    await world.approve(made),
+  ])
+    expect([answer.status, answer.json['message']]).toEqual([500, expect.stringContaining(message)])
+})

@@ -1,0 +1,35 @@
+/** The version of the JSON that this coordinator stores. Raise it with each new entry of {@link UPGRADES}. */
+export const JSON_VERSION = 2
+
+type Fields = Readonly<Record<string, unknown>>
+
+/** Turns one kind of document from the version before `to` into that version. The result is validated. */
+type Upgrade = { readonly to: number; readonly document: string; readonly apply: (stored: Fields) => Fields }
+
+/** All upgrades, oldest first. Version 1 is what was stored before rows had a version. */
+const UPGRADES: readonly Upgrade[] = [
+  // A spec that was approved before there were schedules takes no snapshots until it is applied again.
+  { to: 2, document: 'spec', apply: (spec) => ({ snapshots: false, ...spec }) },
+]
+
+const isObject = (value: unknown): value is Fields =>
+  typeof value === 'object' && value !== null && !Array.isArray(value)
+
+/**
+ * A stored document in the present version. This happens in memory only: a plan's bytes, and so its hash,
+ * never change. A plan contains a spec and resolved choices, which get their own upgrades.
+ */
+export const upgrade = (document: string, stored: unknown, version: number): unknown => {
+  if (version === JSON_VERSION || !isObject(stored)) return stored
+  const parts =
+    document === 'plan'
+      ? {
+          spec: upgrade('spec', stored['spec'], version),
+          settled: upgrade('resolved config', stored['settled'], version),
+        }
+      : {}
+  return UPGRADES.filter((one) => one.document === document && one.to > version).reduce<Fields>(
+    (value, { apply }) => apply(value),
+    { ...stored, ...parts },
+  )
+}
