@@ -1,11 +1,22 @@
 import { defineConfig } from 'vitest/config'
 import { ClosingLine } from './scripts/closing-line.ts'
+import { LongestFirst } from './scripts/test/longest-first.ts'
+import { RUN_ALONE } from './scripts/test/slow-parts.ts'
 
-const aside = ['**/node_modules/**', '**/dist/**', '**/*.slow.test.ts']
+const built = ['**/node_modules/**', '**/dist/**']
+const notQuick = [...built, '**/*.slow.test.ts']
 const ofPackage = (name: string) => ({
   extends: true as const,
-  test: { name, include: [`packages/${name}/**/*.test.ts`], exclude: aside },
+  test: { name, include: [`packages/${name}/**/*.test.ts`], exclude: notQuick },
 })
+
+// Real hosts, which need root. Each file has its own process and its own networks.
+const onLabHosts = {
+  isolate: true,
+  globalSetup: ['test/lab/run-folder.ts'],
+  setupFiles: ['test/lab/skip-after-failure.ts'],
+}
+const slow = { testTimeout: 1_800_000, hookTimeout: 600_000 }
 
 // vitest takes its configuration from the default export: the one place where there is one.
 export default defineConfig({
@@ -17,10 +28,11 @@ export default defineConfig({
     experimental: { viteModuleRunner: false, nodeLoader: false },
     setupFiles: ['scripts/test/restore-globals.ts'],
     env: { NODE_COMPILE_CACHE: `${import.meta.dirname}/node_modules/.cache/node-compile` },
-    testTimeout: 30_000, // a loaded machine is no failure
-    hookTimeout: 60_000,
-    expect: { poll: { timeout: 10_000 } },
+    testTimeout: 120_000, // a loaded machine is no failure
+    hookTimeout: 120_000,
+    expect: { poll: { timeout: 30_000 } },
     maxWorkers: '100%', // the default leaves one of two processors idle
+    sequence: { sequencer: LongestFirst },
     reporters: ['default', new ClosingLine()],
     coverage: {
       include: ['packages/*/src/**/*.ts'],
@@ -35,34 +47,53 @@ export default defineConfig({
           include: [
             '{test/kit,test/contracts,test/scenarios,test/docs,test/page,scripts,deploy,bench}/**/*.test.ts',
           ],
-          exclude: aside,
+          exclude: notQuick,
         },
       },
       {
-        extends: true, // real hosts: they want root and come after all the rest; three labs at a time, each in networks of its own
+        extends: true,
         test: {
+          ...onLabHosts,
           name: 'lab',
           include: ['test/lab/**/*.test.ts'],
-          exclude: aside,
-          isolate: true,
-          maxWorkers: 3, // they mostly wait
+          exclude: notQuick,
+          maxWorkers: 4, // they mostly wait
           testTimeout: 300_000,
-          hookTimeout: 300_000,
+          hookTimeout: 600_000, // the first ones wait for the root image
           sequence: { groupOrder: 1 },
         },
       },
       {
-        extends: true, // the long matrices: only by `npm run test:slow`
+        extends: true,
         test: {
+          ...slow,
           name: 'slow',
           include: ['**/*.slow.test.ts'],
-          exclude: ['**/node_modules/**', '**/dist/**'],
-          isolate: true,
-          fileParallelism: false,
-          maxWorkers: 1,
-          testTimeout: 1_800_000,
-          hookTimeout: 600_000,
+          exclude: [...built, 'test/lab/**'],
           sequence: { groupOrder: 2 },
+        },
+      },
+      {
+        extends: true,
+        test: {
+          ...onLabHosts,
+          ...slow,
+          name: 'slow-lab',
+          include: ['test/lab/**/*.slow.test.ts'],
+          exclude: [...built, ...RUN_ALONE],
+          maxWorkers: 3,
+          sequence: { groupOrder: 3 },
+        },
+      },
+      {
+        extends: true,
+        test: {
+          ...onLabHosts,
+          ...slow,
+          name: 'slow-lab-alone',
+          include: [...RUN_ALONE],
+          maxWorkers: 1,
+          sequence: { groupOrder: 4 },
         },
       },
     ],

@@ -1,6 +1,9 @@
 import type { Reporter, TestModule } from 'vitest/node'
 
-/** A vitest reporter whose last line is `N passed, N failed, N skipped`; `todo` counts as skipped. */
+/**
+ * A vitest reporter whose last line is `N passed, N failed, N skipped`; a test that didn't run counts as
+ * skipped.
+ */
 export class ClosingLine implements Reporter {
   onTestRunEnd(modules: readonly TestModule[], unhandled: readonly unknown[]): void {
     const count = { passed: 0, failed: unhandled.length, skipped: 0, pending: 0 }
@@ -12,6 +15,6 @@ export class ClosingLine implements Reporter {
       }
       if (module.state() === 'failed' && own === 0) count.failed++ // a file that did not load
     }
-    console.log(`\n${count.passed} passed, ${count.failed} failed, ${count.skipped} skipped`)
+    console.log(`\n${count.passed} passed, ${count.failed} failed, ${count.skipped + count.pending} skipped`)
   }
 }

@@ -1,6 +1,7 @@
 // Every check that reads the code without running it, each named and timed. All of them run; exits 1 where
 // one failed. Names given as arguments pick out passes: `npm run verify -- types lint`.
 import { spawnSync } from 'node:child_process'
+import { globSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
@@ -8,9 +9,10 @@ const node = process.execPath
 
 /** Commands by name. The part of a name before the colon selects the whole group. */
 const PASSES: Readonly<Record<string, readonly [string, ...string[]]>> = {
-  types: ['tsc', '-b'],
+  // The sources, each against what it may import. The linter reports the type errors of tests and scripts.
+  types: ['tsc', '-b', ...globSync('packages/*/tsconfig.src.json', { cwd: root })],
   format: ['oxfmt', '--check', '.'],
-  lint: ['oxlint', '--deny-warnings'],
+  lint: ['oxlint', '--deny-warnings', '--type-check'],
   shape: [node, 'scripts/check-shape.ts'],
   'shell: agent installer': ['shellcheck', 'deploy/install.sh'],
   'shell: coordinator installer': ['shellcheck', 'deploy/install-coordinator.sh'],
@@ -30,8 +32,10 @@ const PASSES: Readonly<Record<string, readonly [string, ...string[]]>> = {
 }
 
 const env = {
-  // The compiler and the linter are Go programs that keep most of what they allocate: collect less often.
-  GOGC: '400',
+  // The compiler and the linter are Go programs. They keep most of what they allocate, so collect less often.
+  GOGC: '300',
+  // The linter starts a type checker for each thread, and each checker infers the zod schemas again.
+  GOMAXPROCS: '1',
   NODE_COMPILE_CACHE: `${root}node_modules/.cache/node-compile`,
   ...process.env,
 }

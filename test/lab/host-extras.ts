@@ -105,6 +105,16 @@ export const hostExtras: readonly HostExtra[] = [
     links: { '/etc/systemd/system/sysinit.target.wants/lab-prepare.service': '../lab-prepare.service' },
   },
   {
+    what: 'no start limit for k3s and k3s-agent',
+    why: 'systemd refuses a sixth start within ten seconds, which tests reach on a fast machine and not on a slow one',
+    when: 'always',
+    files: () =>
+      ['k3s', 'k3s-agent'].map((unit) => ({
+        path: `/usr/lib/systemd/system/${unit}.service.d/40-lab.conf`,
+        text: '[Unit]\nStartLimitIntervalSec=0\n',
+      })),
+  },
+  {
     what: '/var/lib/rancher on a real folder',
     why: 'the host stands on an overlay, and containerd cannot stack its own overlays on one',
     when: 'always',

@@ -70,6 +70,14 @@ describe.skipIf(skipOrFail())('a lab of two hosts', () => {
     )
   })
 
+  it.each(['k3s', 'k3s-agent'])('lets %s be restarted as often and as fast as a test likes', async (unit) => {
+    const file = `/run/systemd/system/${unit}.service`
+    await two.writeFile(file, '[Service]\nExecStart=/bin/sleep 600\n')
+    const restarts = `for _ in $(seq 10); do systemctl restart ${unit}; done`
+    expect(await two.sh(`systemctl daemon-reload; ${restarts}`)).toMatchObject({ code: 0, stderr: '' })
+    await two.must(`systemctl stop ${unit}; rm ${file}`)
+  })
+
   it('gives what a command says and how it ends, and its input to it', async () => {
     expect(await one.sh('cat; echo bad >&2; exit 7', { stdin: 'good' })).toEqual({
       code: 7,

@@ -1,9 +1,10 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { RunSchema, SnapshotShownSchema } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import * as z from 'zod'
 import { journalsOf, killAgent, moment } from './drover/moments.ts'
-import { openSite, type Site } from './drover/site.ts'
+import { list, openSite, type Site } from './drover/site.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
 
@@ -12,8 +13,12 @@ k3s: { version: VERSION }
 servers: { names: [one, two, three] }
 agents: { names: [worker] }
 options: { disable: [coredns, local-storage, metrics-server, servicelb, traefik] }
+serverOptions: { secrets-encryption: true }
 `
 const LONG = { timeoutMs: 900_000 }
+const PATIENT = { limitMs: 600_000, everyMs: 2000 }
+const SERVERS = ['one', 'two', 'three'] as const
+const ALL = [...SERVERS, 'worker'] as const
 
 const EndsSchema = z.array(
   z.object({
@@ -25,10 +30,9 @@ const EndsSchema = z.array(
   }),
 )
 
-describe.skipIf(skipOrFail())('a cluster of three servers and a worker', () => {
+describe.skipIf(skipOrFail())('rotations in a cluster of three servers and a worker', () => {
   let site: Site
   let kubeconfig = ''
-  const names = ['one', 'two', 'three', 'worker'] as const
 
   beforeAll(async () => {
     site = await openSite({
@@ -40,6 +44,48 @@ describe.skipIf(skipOrFail())('a cluster of three servers and a worker', () => {
     writeFileSync(kubeconfig, await site.must(['kubeconfig', 'lasting']), { mode: 0o600 })
   }, 900_000)
   afterAll(() => site.close())
+
+  /** A token as hosts have it, without its CA; one where all have the same. */
+  const tokens = async (user: 'server' | 'agent', hosts: readonly string[]): Promise<readonly string[]> => {
+    const read = hosts.map((name) =>
+      site.lab.host(name).must(`sed 's/.*:://; s/^[a-z]*://' /etc/rancher/k3s/drover-${user}-token`),
+    )
+    return [...new Set((await Promise.all(read)).map((token) => token.trim()))]
+  }
+  /** The servers whose k3s still goes by a token, as it wrote down at its last start. */
+  const startedWith = async (user: 'server' | 'agent', token: string): Promise<readonly string[]> => {
+    const file = `/var/lib/rancher/k3s/server/${user === 'agent' ? 'agent-' : ''}token`
+    const read = SERVERS.map((name) => site.lab.host(name).must(`cat ${file}`))
+    return (await Promise.all(read)).filter((text) => text.includes(token))
+  }
+  const allReady = (): Promise<string> =>
+    until(
+      'every Node',
+      async () => {
+        const nodes = await site.kubectl(kubeconfig, 'get', 'nodes').catch(() => '')
+        return ALL.every((name) => new RegExp(`^${name} +Ready`, 'm').test(nodes)) ? nodes : null
+      },
+      PATIENT,
+    )
+  /** Each server starts once more, as after a boot, with what is on its disk and in the datastore. */
+  const restartServers = async (): Promise<void> => {
+    for (const name of SERVERS) await site.lab.host(name).must('systemctl restart k3s')
+    await allReady()
+  }
+
+  /** A server that has only just started again doesn't vote yet: until then it's refused. */
+  const rotate = (what: string, ...more: readonly string[]): Promise<string> =>
+    until(
+      `a plan for ${what}`,
+      async () => {
+        const asked = site.must(['rotate', what, 'lasting', '--yes', ...more], LONG)
+        return asked.catch((error: unknown) => {
+          if (String(error).includes("while a server isn't up and connected")) return null
+          throw error
+        })
+      },
+      PATIENT,
+    )
 
   /** Until when each certificate is valid that hosts report, by host and file, without the CAs. */
   const ends = async (): Promise<ReadonlyMap<string, number>> => {
@@ -59,10 +105,10 @@ describe.skipIf(skipOrFail())('a cluster of three servers and a worker', () => {
       ),
     )
 
-  test('gets new certificates on every host, one server after the other, although a step and the agent that runs it are killed', async () => {
+  test('every host gets new certificates, one server after the other, although a step and the agent that runs it are killed', async () => {
     const before = await until('the dates of every host', async () => {
       const now = await ends()
-      return names.every((name) => [...now.keys()].some((key) => key.startsWith(`${name} `))) ? now : null
+      return ALL.every((name) => [...now.keys()].some((key) => key.startsWith(`${name} `))) ? now : null
     })
     const cas = await authorities()
     const since = Date.now()
@@ -79,13 +125,137 @@ describe.skipIf(skipOrFail())('a cluster of three servers and a worker', () => {
     })
     expect([...after.keys()].toSorted()).toEqual([...before.keys()].toSorted())
     expect(await authorities()).toEqual(cas)
-    const restarts = names.map(
+    const restarts = ALL.map(
       (name) => journalsOf(site.lab.host(name), since).find(({ kind }) => kind === 'k3s.start')?.at ?? 0,
     )
     // whoever leads etcd comes last among the servers
     expect(restarts.at(-1)).toBe(Math.max(...restarts))
-    expect(new Set(restarts).size).toBe(names.length)
+    expect(new Set(restarts).size).toBe(ALL.length)
     const nodes = await site.kubectl(kubeconfig, 'get', 'nodes')
-    for (const name of names) expect(nodes).toMatch(new RegExp(`^${name} +Ready`, 'm'))
+    for (const name of ALL) expect(nodes).toMatch(new RegExp(`^${name} +Ready`, 'm'))
+  }, 900_000)
+
+  /** What a command prints on hosts, once where all print the same. */
+  const onAll = async (hosts: readonly string[], command: string): Promise<readonly string[]> => {
+    const told = await Promise.all(hosts.map((name) => site.lab.host(name).must(command)))
+    return [...new Set(told.map((text) => text.trim()))]
+  }
+  const served = (): Promise<readonly string[]> => onAll(SERVERS, 'curl -sk https://127.0.0.1:6443/cacerts')
+
+  test('the CA is replaced, although the first server loses its power while the datastore takes the new one', async () => {
+    const before = await served()
+    expect(before).toHaveLength(1)
+    const since = Date.now()
+    const one = site.lab.host('one')
+    const cut = (async () => {
+      await moment({ host: one, kind: 'k3s.rotate', type: 'APPLYING', since, limitMs: 280_000 })
+      await one.powerCut()
+      await one.boot()
+    })()
+    await Promise.all([rotate('ca', '--wait'), cut])
+    const after = await served()
+    expect(after).toHaveLength(1)
+    expect(after).not.toEqual(before)
+    const named = 'cut -d: -f1 /var/lib/rancher/k3s/server/token'
+    const pinned = 'cut -d: -f1 /etc/rancher/k3s/drover-agent-token'
+    const hashes = await onAll(SERVERS, named)
+    await until('the tokens of all hosts to name it', async () =>
+      (await onAll(ALL, pinned)).join(' ') === hashes.join(' ') ? true : null,
+    )
+    expect(await onAll(SERVERS, 'ls /var/lib/rancher/k3s/server | grep next-ca || true')).toEqual([''])
+    await allReady()
+  }, 900_000)
+
+  test('every host starts with the new CA after a restart', async () => {
+    const now = await served()
+    for (const name of SERVERS) await site.lab.host(name).must('systemctl restart k3s')
+    await site.lab.host('worker').must('systemctl restart k3s-agent')
+    await allReady()
+    expect(await served()).toEqual(now)
+  }, 900_000)
+
+  test('a new server token, although the first server loses its power while the datastore takes it', async () => {
+    const before = await tokens('server', SERVERS)
+    expect(before).toHaveLength(1)
+    const since = Date.now()
+    const one = site.lab.host('one')
+    const cut = (async () => {
+      await moment({ host: one, kind: 'k3s.rotate', type: 'APPLYING', since, limitMs: 280_000 })
+      await one.powerCut()
+      await one.boot()
+    })()
+    await Promise.all([rotate('server-token', '--wait'), cut])
+    const after = await tokens('server', SERVERS)
+    expect(after).toHaveLength(1)
+    expect(after).not.toEqual(before)
+    await restartServers()
+  }, 900_000)
+
+  test('a new agent token, also for a worker that was away and whose Node is gone', async () => {
+    const before = await tokens('agent', ALL)
+    expect(before).toHaveLength(1)
+    const worker = site.lab.host('worker')
+    await worker.powerCut()
+    await rotate('agent-token')
+    const haveAll = async (): Promise<true | null> =>
+      (await startedWith('agent', before[0] ?? '')).length === 0 ? true : null
+    await until('the new token on all servers', haveAll, PATIENT)
+    await until('the Node to be gone', () =>
+      site.kubectl(kubeconfig, 'delete', 'node', 'worker').catch(() => null),
+    )
+    await worker.boot()
+    await until(
+      'the worker with the new token',
+      async () => ((await list(site, 'runs', RunSchema))[0]?.state === 'done' ? true : null),
+      PATIENT,
+    )
+    expect(await tokens('agent', ALL)).toHaveLength(1)
+    await allReady()
+    await restartServers()
+  }, 900_000)
+
+  test.runIf(process.env['K3S_BIN'])(
+    'new encryption keys, by which every Secret can still be read',
+    async () => {
+      const state = (name: string): Promise<string> =>
+        site.lab.host(name).must('cat /var/lib/rancher/k3s/server/cred/encryption-state.json')
+      const secret = ['create', 'secret', 'generic', 'kept', '--from-literal=word=still-here']
+      await site.kubectl(kubeconfig, ...secret)
+      const before = await state('one')
+      await rotate('encryption-keys', '--wait')
+      const after = await Promise.all(SERVERS.map(state))
+      expect(new Set(after).size).toBe(1)
+      expect(after[0]).toMatch(/^reencrypt_finished-/)
+      expect(after[0]).not.toBe(before)
+      await restartServers()
+      const kept = await site.kubectl(kubeconfig, 'get', 'secret', 'kept', '-o', 'jsonpath={.data.word}')
+      expect(Buffer.from(kept, 'base64').toString()).toBe('still-here')
+    },
+    1_500_000,
+  )
+
+  test('a snapshot from before the new server token brings the old one back', async () => {
+    const now = await tokens('server', SERVERS)
+    const snapshot = 'before-server-token-1-1'
+    await site.must(['restore', 'lasting', '--snapshot', snapshot, '--confirm', 'lasting', '--wait'], LONG)
+    const back = await tokens('server', SERVERS)
+    expect(back).toHaveLength(1)
+    expect(back).not.toEqual(now)
+    await restartServers()
+  }, 900_000)
+
+  test('a snapshot from before the new CA brings the old one back, and all hosts follow it', async () => {
+    const replaced = await served()
+    const snapshots = await list(site, 'snapshots', SnapshotShownSchema)
+    const [first] = snapshots
+      .filter(({ name }) => name.startsWith('before-ca-'))
+      .toSorted((a, b) => a.at - b.at)
+    await site.must(
+      ['restore', 'lasting', '--snapshot', first?.name ?? '', '--confirm', 'lasting', '--wait'],
+      LONG,
+    )
+    expect(await served()).toHaveLength(1)
+    expect(await served()).not.toEqual(replaced)
+    await allReady()
   }, 900_000)
 })

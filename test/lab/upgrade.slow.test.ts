@@ -8,6 +8,9 @@ import { openSite, type Site } from './drover/site.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
 
+const NAMES = ['one', 'two'] as const
+const LONG = { timeoutMs: 900_000 }
+
 const specOf = (version: string): string =>
   `cluster: upgraded
 k3s: { version: ${version} }
@@ -79,15 +82,58 @@ describe.skipIf(skipOrFail())('another k3s', () => {
     }
   }
 
+  const saveKubeconfig = async (): Promise<void> =>
+    writeFileSync(join(site.place, 'upgraded.yaml'), await site.must(['kubeconfig', 'upgraded']), {
+      mode: 0o600,
+    })
+  const allShow = (version: string): Promise<true> =>
+    until(`all Nodes to be Ready with ${version}`, async () => {
+      const nodes = await kubectl('get', 'nodes').catch(() => '')
+      return NAMES.every((name) =>
+        new RegExp(`^${name} +Ready .* ${version.replaceAll('+', '\\+')}$`, 'm').test(nodes),
+      )
+        ? true
+        : null
+    })
+
+  test('an upgraded cluster is restored to the snapshot from before, with the k3s that took it', async () => {
+    const { k3s, lab } = site
+    const spec = ({ version }: K3sBinary): string => site.spec('cached', specOf(`${version}, origin: cache`))
+    await site.must(['apply', '-f', spec(k3s), '--yes', '--wait'], LONG)
+    await saveKubeconfig()
+    await kubectl('create', 'configmap', 'before', '-n', 'default')
+    await site.must(['apply', '-f', spec(next), '--yes', '--wait'], LONG)
+    await allShow(next.version)
+    await kubectl('create', 'configmap', 'after', '-n', 'default')
+    const snapshot = `before-${next.version.replaceAll('+', '-')}-1`
+    const restore = [
+      'restore',
+      'upgraded',
+      '--snapshot',
+      snapshot,
+      '--with-k3s',
+      '--confirm',
+      'upgraded',
+      '--wait',
+    ]
+    await site.must(restore, LONG)
+    await allShow(k3s.version)
+    const kept = await kubectl('get', 'configmaps', '-n', 'default', '-o', 'name')
+    expect(kept).toContain('configmap/before\n')
+    expect(kept).not.toContain('configmap/after\n')
+    for (const name of NAMES)
+      expect(await lab.host(name).must('k3s --version; ls /usr/local/bin')).toMatch(
+        new RegExp(`version ${k3s.version.replaceAll('+', '\\+')} (?!.*k3s-next)`, 's'),
+      )
+    expect((await site.drover(['apply', '-f', spec(k3s)])).stdout).toContain('Nothing to do')
+  })
+
   test('waits beside the old one; a k3s that dies meanwhile comes back as it was; no kubelet is ahead', async () => {
     const { k3s, lab } = site
     const [one, two] = [lab.host('one'), lab.host('two')]
     const apply = (name: string, version: string): Promise<string> =>
       site.must(['apply', '-f', site.spec(name, specOf(version)), '--yes', '--wait'], { timeoutMs: 600_000 })
     await apply('before', k3s.version)
-    writeFileSync(join(site.place, 'upgraded.yaml'), await site.must(['kubeconfig', 'upgraded']), {
-      mode: 0o600,
-    })
 
     const seen: Seen[] = []
     const over = new AbortController()

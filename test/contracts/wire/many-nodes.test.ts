@@ -241,6 +241,13 @@ describe('a server whose API shows 1,200 nodes with the longest names', () => {
     forward()
     const store = half.onMessage.store
     let left = 2
+    // Counted as each session opens: by the time that this test polls, the next parts may have arrived.
+    const leftAtOpen: number[] = []
+    const open = half.onOpen.call
+    half.onOpen.call = (opened) => {
+      leftAtOpen.push(left)
+      return open(opened)
+    }
     half.onMessage.store = async (message) => {
       if (message.t === 'nodes' && left-- === 0) throw new Error('the disk is full')
       expect(counts()).not.toHaveProperty('absent')
@@ -248,7 +255,7 @@ describe('a server whose API shows 1,200 nodes with the longest names', () => {
     }
     await startAgent()
     await eventually('a second session', () => half.opened.length === 2)
-    expect(left).toBe(-1)
+    expect(leftAtOpen).toEqual([2, -1])
     await sees({ ready: COUNT })
   })
 })

@@ -7,7 +7,7 @@ import { HOST_KINDS, type HostKind, type HostKindName } from '../host-kinds.ts'
 import { openLab, type Lab, type LabSpec } from '../lab.ts'
 import type { Host } from '../host.ts'
 import { inUrl } from '../network.ts'
-import { release } from './release.ts'
+import { sharedRelease } from './release.ts'
 
 /** A lab with a coordinator at the admin's place and the CLI beside it. */
 export type DroverLab = {
@@ -80,7 +80,7 @@ const labOf = (spec: DroverLabSpec): LabSpec => {
 export const openDroverLab = async (spec: DroverLabSpec): Promise<DroverLab> => {
   const place = mkdtempSync(join(tmpdir(), 'drover-admin-'))
   const opening = openLab(labOf(spec))
-  const [opened, built] = await Promise.allSettled([opening, release(join(place, 'out'), spec.say)])
+  const [opened, built] = await Promise.allSettled([opening, sharedRelease(join(place, 'out'), spec.say)])
   if (opened.status === 'rejected') throw opened.reason
   if (built.status === 'rejected')
     return opened.value.close().then(() => Promise.reject(built.reason as Error))

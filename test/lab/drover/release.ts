@@ -1,17 +1,28 @@
-import { readFileSync } from 'node:fs'
+import { existsSync, readFileSync, renameSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { bundleAll } from '../../../scripts/bundle/bundle.ts'
 import { makePackages } from '../../../scripts/package/make-packages.ts'
 import { ownArch } from '../../../scripts/package/runtime.ts'
+import { withFileLock } from '../file-lock.ts'
 
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 
 /**
- * Builds agent, coordinator and CLI for this machine into a folder of the caller's, so that nobody builds it
- * anew under a running lab, and gives the path of the release folder in it.
+ * The release folder, built from the sources once for all labs of a test run (see `run-folder.ts`). Outside a
+ * test run it is built into `out`.
  */
-export const release = async (out: string, say?: (line: string) => void): Promise<string> => {
+export const sharedRelease = async (out: string, say?: (line: string) => void): Promise<string> => {
+  const run = process.env['DROVER_LAB_RUN']
+  if (run === undefined) return buildRelease(out, say)
+  const folder = join(run, 'release')
+  await withFileLock(`${folder}.lock`, async () => {
+    if (!existsSync(folder)) renameSync(await buildRelease(join(run, 'build'), say), folder)
+  })
+  return folder
+}
+
+const buildRelease = async (out: string, say?: (line: string) => void): Promise<string> => {
   say?.('building coordinator, CLI and agent from the sources')
   const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string }
   const programs = await bundleAll(out, version)

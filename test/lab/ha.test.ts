@@ -3,8 +3,10 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { EtcdShownSchema, ForecastSchema } from '@drover/protocol'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { nextK3sBinary } from './drover/k3s-binary.ts'
 import { ledgerOf } from './drover/ledger-of.ts'
 import { membersOn, votersOn } from './drover/members-on.ts'
+import { journalsOf } from './drover/moments.ts'
 import { openSite, type Site } from './drover/site.ts'
 import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'
@@ -12,6 +14,9 @@ import { until } from './until.ts'
 
 const example = fileURLToPath(new URL('../../deploy/examples/ha-three.yaml', import.meta.url))
 const SERVERS = ['one', 'three', 'two'] as const
+const IS_REAL = (process.env['K3S_BIN'] ?? '') !== ''
+const HAS_NEXT = (process.env['K3S_NEXT_BIN'] ?? '') !== ''
+const LONG = { timeoutMs: 280_000 }
 
 describe.skipIf(skipOrFail())('three servers', () => {
   let site: Site
@@ -34,6 +39,15 @@ describe.skipIf(skipOrFail())('three servers', () => {
     )
     return site.kubectl(file, ...args)
   }
+
+  const kubectl = (...args: readonly string[]): Promise<string> => site.kubectl(kubeconfig, ...args)
+  /** Waits until all four Nodes are Ready with this version. */
+  const allReady = (version: string): Promise<string> =>
+    until(`four Ready Nodes with ${version}`, async () => {
+      const nodes = await kubectl('get', 'nodes').catch(() => '')
+      const ready = nodes.split('\n').filter((line) => line.includes(' Ready ') && line.endsWith(version))
+      return ready.length === 4 ? nodes : null
+    })
 
   beforeAll(async () => {
     site = await openSite({
@@ -120,10 +134,47 @@ describe.skipIf(skipOrFail())('three servers', () => {
     )
   })
 
-  test('the cluster is deleted, servers and all', async () => {
+  test('a restore brings a deleted object back and drops a newer one, on three voters of one new etcd', async () => {
     await until('status without one that is away', async () =>
       (await site.must(['status', 'ha-three'])).includes(' silent ') ? null : true,
     )
+    await kubectl('create', 'configmap', 'kept', '-n', 'default')
+    await site.must(['snapshot', 'now', 'ha-three'], LONG)
+    await kubectl('delete', 'configmap', 'kept', '-n', 'default')
+    await kubectl('create', 'configmap', 'later', '-n', 'default')
+    await site.must(['restore', 'ha-three', '--latest', '--confirm', 'ha-three', '--wait'], LONG)
+    for (const name of SERVERS) {
+      expect(await votersOn(host(name))).toEqual([...SERVERS])
+      const configMaps = await through(name, 'get', 'configmaps', '-n', 'default', '-o', 'name')
+      expect(configMaps).toContain('configmap/kept\n')
+      expect(configMaps).not.toContain('configmap/later\n')
+    }
+    await allReady(site.k3s.version)
+    if (site.k3s.isReal) return
+    const events = SERVERS.flatMap((name) => ledgerOf(host(name))).map(({ event }) => event)
+    expect(events.filter((event) => event === 'reset')).toHaveLength(1)
+  })
+
+  test.skipIf(IS_REAL && !HAS_NEXT)(
+    'an upgrade restarts the servers before the agent, and keeps the members and the objects',
+    async () => {
+      const next = await nextK3sBinary(join(site.place, 'next'), site.k3s)
+      await site.must(['artifacts', 'import', next.path, '--version', next.version])
+      const memberIds = async () => (await membersOn(host('one'))).map(({ id }) => id).toSorted()
+      const [before, since] = [await memberIds(), Date.now()]
+      const file = site.spec('next', text.replace('VERSION', next.version))
+      await site.must(['apply', '-f', file, '--yes', '--wait'], LONG)
+      await allReady(next.version)
+      const restartOf = (name: string): number =>
+        journalsOf(host(name), since).find(({ kind }) => kind === 'k3s.start')?.at ?? Number.NaN
+      expect(restartOf('four')).toBeGreaterThan(Math.max(...SERVERS.map(restartOf)))
+      expect(await memberIds()).toEqual(before)
+      expect(await kubectl('get', 'configmaps', '-n', 'default', '-o', 'name')).toContain('configmap/kept\n')
+      expect((await site.drover(['apply', '-f', file])).stdout).toContain('Nothing to do')
+    },
+  )
+
+  test('the cluster is deleted, servers and all', async () => {
     await site.must(['delete', 'cluster', 'ha-three', '--confirm', 'ha-three', '--wait'], {
       timeoutMs: 280_000,
     })

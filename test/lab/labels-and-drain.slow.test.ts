@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import * as z from 'zod'
+import { guardedPod } from '../kit/builders/guarded-pod.ts'
 import { openSite, type Site } from './drover/site.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
@@ -20,8 +21,9 @@ servers: { names: [one] }
 agents: { ${agents} }
 options: { disable: [traefik, servicelb, metrics-server, coredns, local-storage] }
 `
+const WITHOUT_AGENTS = specOf('').replace('agents: {  }\n', '')
 
-describe.skipIf(skipOrFail())('labels and taints follow the spec', () => {
+describe.skipIf(skipOrFail())('the Node of an agent: labels, taints and drain', () => {
   let site: Site
   let kubeconfig = ''
   const kubectl = (...args: readonly string[]): Promise<string> => site.kubectl(kubeconfig, ...args)
@@ -75,14 +77,50 @@ describe.skipIf(skipOrFail())('labels and taints follow the spec', () => {
   test('they stay so when k3s restarts, and are back after the host has left and joined again', async () => {
     await site.lab.host('two').must('systemctl restart k3s-agent')
     expect((await shown()).labels).toEqual({ mine: '1', tier: 'db', site: 'cellar' })
-    await site.must(
-      ['apply', '-f', site.spec('labels', specOf('').replace('agents: {  }\n', '')), '--yes', '--wait'],
-      LONG,
-    )
+    await site.must(['apply', '-f', site.spec('labels', WITHOUT_AGENTS), '--yes', '--wait'], LONG)
     expect(await kubectl('get', 'nodes', '-o', 'name')).not.toContain('node/two')
     await apply('names: [two], labels: { tier: db, site: cellar }')
     expect((await shown()).labels).toEqual({ tier: 'db', site: 'cellar' })
     await apply('names: [two], labels: { tier: db }')
     expect((await shown()).labels).toEqual({ tier: 'db' })
   })
+
+  test('a host that is to leave stays while a disruption budget holds a pod, and the budget is named; a forced drain deletes the pod', async () => {
+    const owner = await until('the CA of the namespace', async () =>
+      kubectl(
+        'get',
+        'configmap',
+        'kube-root-ca.crt',
+        '-n',
+        'default',
+        '-o',
+        'jsonpath={.metadata.uid}',
+      ).catch(() => null),
+    )
+    const list = join(site.place, 'pod.json')
+    writeFileSync(list, guardedPod('two', owner))
+    await kubectl('apply', '-f', list)
+    if (site.k3s.isReal)
+      await until('the budget to count the pod', async () =>
+        (await kubectl('get', 'pdb', 'web', '-n', 'default', '-o', 'jsonpath={.status.currentHealthy}')) ===
+        '1'
+          ? true
+          : null,
+      )
+
+    const leave = await site.drover(['apply', '-f', site.spec('leave', WITHOUT_AGENTS), '--yes', '--wait'], {
+      timeoutMs: 500_000,
+    })
+    expect(leave.code).toBe(3)
+    const status = (await site.must(['status', 'labels'])).replaceAll(/\s+/g, ' ')
+    expect(status).toMatch(
+      /two can't be drained.*PodDisruptionBudget default\/web \(disruptionsAllowed: 0 since/,
+    )
+    expect(status).toContain('Forcing it would delete default/web-1')
+    const [, run = ''] = /drover retry (run-\w+) --force-drain two/.exec(status) ?? []
+    expect(await kubectl('get', 'pods', '-n', 'default', '-o', 'name')).toContain('web-1')
+
+    await site.must(['retry', run, '--force-drain', 'two', '--wait'], { timeoutMs: 280_000 })
+    expect(await kubectl('get', 'nodes', '-o', 'name')).toBe('node/one\n')
+  }, 900_000)
 })

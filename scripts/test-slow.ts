@@ -1,0 +1,22 @@
+// `npm run test:slow`, or some parts of it: `npm run test:slow -- ha backup`. Labs mostly wait, so they run at
+// the same time as the files that only compute.
+import { type Lanes, runLanes } from './test/run-lanes.ts'
+import { SLOW_PARTS, slowFiles } from './test/slow-parts.ts'
+
+const names = Object.keys(SLOW_PARTS)
+const given = process.argv.slice(2)
+const unknown = given.find((name) => !names.includes(name))
+if (unknown !== undefined) {
+  console.error(`test:slow: there is no part "${unknown}". Choose from: ${names.join(', ')}`)
+  process.exit(2)
+}
+
+const files = slowFiles((given.length > 0 ? given : names).flatMap((name) => SLOW_PARTS[name] ?? []))
+const byLane = Object.groupBy(files, (file) => (file.startsWith('test/lab/') ? 'lab' : 'local'))
+const lanes: Lanes = Object.fromEntries(
+  Object.entries(byLane).map(([lane, paths]) => [
+    lane,
+    ['vitest', 'run', '--project=slow*', ...paths] as const,
+  ]),
+)
+process.exitCode = (await runLanes(lanes, console.log)) ? 0 : 1

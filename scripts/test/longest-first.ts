@@ -1,0 +1,26 @@
+import { BaseSequencer, type TestSpecification } from 'vitest/node'
+
+/** The files that take longest, longest first. One of them that started last would leave the other cores idle. */
+export const LONGEST = [
+  'test/kit/sim/every-place.slow.test.ts',
+  'test/kit/sim/seeds.slow.test.ts',
+  'test/kit/sim/one-gone.slow.test.ts',
+  'test/lab/ha-partitions.slow.test.ts',
+  'test/lab/ha.test.ts',
+  'test/lab/k3s-etcd-contract.test.ts',
+  'test/lab/k3s-contract.test.ts',
+  'test/lab/steps/etcd.test.ts',
+  'test/kit/sim/sim.test.ts',
+] as const
+
+const rankOf = ({ moduleId }: TestSpecification): number => {
+  const rank = LONGEST.findIndex((path) => moduleId.endsWith(`/${path}`))
+  return rank < 0 ? LONGEST.length : rank
+}
+
+/** Starts the longest files first also in a fresh clone, where vitest has no durations to sort by. */
+export class LongestFirst extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    return (await super.sort(files)).toSorted((a, b) => rankOf(a) - rankOf(b))
+  }
+}

@@ -1,0 +1,34 @@
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, it, onTestFinished } from 'vitest'
+import { type Lanes, runLanes } from './run-lanes.ts'
+
+const run = async (lanes: Lanes): Promise<{ isOk: boolean; lines: readonly string[] }> => {
+  const lines: string[] = []
+  const isOk = await runLanes(lanes, (line) => lines.push(line.replace(/ \(\d+ s\)$/, '')))
+  return { isOk, lines }
+}
+
+it('runs lanes at the same time, marks their output and adds up their counts', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'drover-lanes-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const { isOk, lines } = await run({
+    unit: ['sh', '-c', `until [ -e ${folder}/lab ]; do sleep 0.01; done; echo 3 passed, 0 failed, 1 skipped`],
+    lab: ['sh', '-c', `echo warning >&2; echo 4 passed, 0 failed, 2 skipped; touch ${folder}/lab`],
+  })
+  expect([isOk, lines.slice(-3)]).toEqual([true, ['unit: ok', 'lab: ok', '7 passed, 0 failed, 3 skipped']])
+  expect(lines).toContain('[lab] warning')
+})
+
+it.each<[string, Lanes[string]]>([
+  ['exits with an error', ['false']],
+  ['is killed', ['sh', '-c', 'kill -KILL $$']],
+  ["can't be started", ['/nonexistent']],
+])('fails if one lane %s, and still runs the others', async (_what, verify) => {
+  const { isOk, lines } = await run({ verify, unit: ['echo', '1 passed, 0 failed, 0 skipped'] })
+  expect([isOk, lines.slice(-3)]).toEqual([
+    false,
+    ['verify: FAILED', 'unit: ok', '1 passed, 0 failed, 0 skipped'],
+  ])
+})

@@ -1,0 +1,38 @@
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { createInterface } from 'node:readline'
+
+/** Commands by the name that marks their output. */
+export type Lanes = Readonly<Record<string, readonly [string, ...string[]]>>
+
+type Print = (line: string) => void
+type Result = { readonly isOk: boolean; readonly summary: string; readonly counts: readonly number[] }
+
+/** As `ClosingLine` prints it. */
+const COUNTS = /^(\d+) passed, (\d+) failed, (\d+) skipped$/
+
+const runLane = async (name: string, [command, ...args]: Lanes[string], print: Print): Promise<Result> => {
+  const began = performance.now()
+  const child = spawn(command, args, { stdio: ['ignore', 'pipe', 'pipe'] })
+  let counts: readonly number[] = []
+  for (const input of [child.stdout, child.stderr])
+    createInterface({ input }).on('line', (line) => {
+      counts = COUNTS.exec(line)?.slice(1).map(Number) ?? counts
+      print(`[${name}] ${line}`)
+    })
+  await once(child, 'close').catch((error: unknown) => print(`[${name}] ${String(error)}`))
+  const isOk = child.exitCode === 0
+  const seconds = ((performance.now() - began) / 1000).toFixed(0)
+  return { isOk, counts, summary: `${name}: ${isOk ? 'ok' : 'FAILED'} (${seconds} s)` }
+}
+
+/** Runs all lanes at the same time and to their end, then prints the totals. True if all have passed. */
+export const runLanes = async (lanes: Lanes, print: Print): Promise<boolean> => {
+  const results = await Promise.all(Object.entries(lanes).map(([name, argv]) => runLane(name, argv, print)))
+  const total = (index: number): string =>
+    String(results.reduce((sum, { counts }) => sum + (counts[index] ?? 0), 0))
+  print('')
+  for (const { summary } of results) print(summary)
+  print(`${total(0)} passed, ${total(1)} failed, ${total(2)} skipped`)
+  return results.every(({ isOk }) => isOk)
+}

@@ -1,0 +1,27 @@
+import { spawnSync } from 'node:child_process'
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, it } from 'vitest'
+import { LONGEST } from './longest-first.ts'
+import { RUN_ALONE, SLOW_PARTS, slowFiles } from './slow-parts.ts'
+
+const root = join(import.meta.dirname, '../..')
+
+it('each slow file is in exactly one part of SLOW_PARTS, and no part is empty', () => {
+  const parts = Object.values(SLOW_PARTS).map(slowFiles)
+  expect(parts.flat().toSorted()).toEqual(slowFiles(['**/*']))
+  expect(parts.filter((files) => files.length === 0)).toEqual([])
+})
+
+it('the files that run first or alone exist', () => {
+  expect([...LONGEST, ...RUN_ALONE].filter((path) => !existsSync(join(root, path)))).toEqual([])
+})
+
+it('an unknown part is an error that lists the parts, and nothing runs', () => {
+  const args = [join(root, 'scripts/test-slow.ts'), 'tools', 'hA']
+  expect(spawnSync(process.execPath, args, { encoding: 'utf8' })).toMatchObject({
+    status: 2,
+    stdout: '',
+    stderr: `test:slow: there is no part "hA". Choose from: ${Object.keys(SLOW_PARTS).join(', ')}\n`,
+  })
+})

@@ -1,0 +1,32 @@
+import { globSync } from 'node:fs'
+import { fileURLToPath } from 'node:url'
+
+const root = fileURLToPath(new URL('../..', import.meta.url))
+
+/** The parts of the slow lane. Each is a list of glob patterns, without the suffix `.slow.test.ts`. */
+export const SLOW_PARTS: Readonly<Record<string, readonly string[]>> = {
+  simulation: ['test/kit/sim/*'],
+  crash: ['packages/**/crash', 'test/contracts/step/*'],
+  tools: ['test/contracts/*', 'test/docs/*'],
+  install: ['test/lab/{install-*,npm,state-files,new-certificate,clone,clean-up,kinds,faults}'],
+  ha: ['test/lab/{ha-partitions,ha-shrink,grow,replace,moved}'],
+  kills: ['test/lab/*kills'],
+  backup: ['test/lab/{backup*,*restore*,*snapshots,schedule}', 'test/lab/steps/snapshot-*'],
+  lifecycle: ['test/lab/{upgrade*,rotate*,adopt*,labels-and-drain}'],
+  firewall: ['test/lab/{firewall,front-ends,port-matrix}', 'test/lab/steps/firewall*'],
+  network: [
+    'test/lab/{flannel,network-check,no-route,three-nics,two-sites,wireguard-native,*vip*}',
+    'test/lab/steps/route',
+  ],
+  addons: ['test/lab/{addons,bundle,image-proxy,packages,two-vms,two-vps}'],
+}
+
+/** Lab files that cut a host's power at an exact moment, and have failed while other labs ran beside them. */
+export const RUN_ALONE = ['ha-kills', 'restore-onto', 'rotate'].map((name) => `test/lab/${name}.slow.test.ts`)
+
+/** The test files that match the patterns of a part, relative to the repository's root. */
+export const slowFiles = (patterns: readonly string[]): string[] =>
+  globSync(
+    patterns.map((pattern) => `${pattern}.slow.test.ts`),
+    { cwd: root, exclude: ['**/node_modules', '**/dist'] },
+  ).toSorted()

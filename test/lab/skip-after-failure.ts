@@ -1,0 +1,17 @@
+// The tests of a top-level `describe` share hosts, and each goes on from what the last one left. After a
+// failure the rest would fail too, slowly and for misleading reasons, so they are skipped.
+import { beforeEach, type RunnerTask } from 'vitest'
+
+const skipLaterSiblings = (task: RunnerTask): void => {
+  if (task.suite === undefined) return
+  const { tasks } = task.suite
+  for (const later of tasks.slice(tasks.indexOf(task) + 1)) skip(later)
+  skipLaterSiblings(task.suite)
+}
+
+const skip = (task: RunnerTask): void => {
+  task.mode = 'skip'
+  if (task.type === 'suite') task.tasks.forEach(skip)
+}
+
+beforeEach(({ task, onTestFailed }) => onTestFailed(() => skipLaterSiblings(task)))
