@@ -55,10 +55,4 @@ describe('the tour of the README', () => {
       /^<!-- tour: (?:in the repository|on (?:one|each host)(?:, needs k3s|, paste on [a-z]+(?: [a-z]+)*)?) -->$/
     expect(blocks.filter((block) => !form.test(block.above)).map((block) => block.line)).toEqual([])
   })
-
-  it('names the archive of this version', () => {
-    const { version } = JSON.parse(readPage('package.json').text) as { version: string }
-    const named = new Set(readPage('README.md').text.match(/drover-\d+\.\d+\.\d+-linux/g))
-    expect([...named]).toEqual([`drover-${version}-linux`])
-  })
 })

@@ -14,7 +14,8 @@ import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
-const ARCHIVE = 'drover-0.1.0-linux-amd64.tar.gz'
+const { version } = JSON.parse(readFileSync(`${root}package.json`, 'utf8')) as { version: string }
+const ARCHIVE = `drover-${version}-linux-amd64.tar.gz`
 const NAMES = ['one', 'two', 'three'] as const
 
 describe.skipIf(skipOrFail())('the tour of the README, typed into three hosts', () => {
@@ -74,7 +75,7 @@ describe.skipIf(skipOrFail())('the tour of the README, typed into three hosts', 
   test('every block has its place, and none is left out here', () => {
     expect(blocks.map(({ on, text }) => `${on}: ${text.split('\n')[0] ?? ''}`)).toEqual([
       'in the repository: npm run package',
-      `one: tar xf ${ARCHIVE}`,
+      'one: tar xf drover-*-linux-amd64.tar.gz',
       'one: drover init --advertise https://10.0.0.11:8443',
       'one: drover install-line --label role=server',
       'one: drover install-line --label role=worker --count 2',
@@ -85,7 +86,7 @@ describe.skipIf(skipOrFail())('the tour of the README, typed into three hosts', 
       'one: drover status',
       'one: drover delete cluster home --confirm home --wait',
       'each host: sh /opt/drover/current/install.sh --uninstall',
-      'one: cd drover-0.1.0-linux-amd64 && ./install-coordinator.sh --uninstall --purge',
+      'one: cd drover-*-linux-amd64 && ./install-coordinator.sh --uninstall --purge',
     ])
   })
 

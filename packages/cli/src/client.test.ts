@@ -80,6 +80,16 @@ describe('the client', () => {
     expect(world.asked.at(-1)).toBe('DELETE /api/v1/tokens/a Bearer drvp1_secret')
   })
 
+  it('names its API level, and accepts what a newer coordinator adds', async () => {
+    world.handler = ({ headers }, reply) =>
+      reply.end(JSON.stringify({ revoked: 'a', level: headers['drover-api-level'] }))
+    const answer = await createClient(world.profile, patience).call('token.revoke', { params: { id: 'a' } })
+    expect(answer).toEqual({ revoked: 'a', level: '3' })
+    const problem = { code: 'token.odd', message: 'it is odd', remedy: 'Wait.', requestId: 'r', faults: [] }
+    const refused = await ask((_request, reply) => reply.writeHead(409).end(JSON.stringify(problem)))
+    expect([refused.message, refused.remedy]).toEqual(['it is odd (token.odd)', 'Wait.'])
+  })
+
   it('goes through the proxy of its environment, and says how to do without', async () => {
     const proxy = await startProxy({ login: 'anna:secret' })
     vi.stubEnv('https_proxy', proxy.url.replace('//', '//anna:secret@'))

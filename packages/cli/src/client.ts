@@ -4,6 +4,8 @@ import type { Socket } from 'node:net'
 import { connect, type TLSSocket } from 'node:tls'
 import type { Readable } from 'node:stream'
 import {
+  API_LEVEL,
+  API_LEVEL_HEADER,
   ERRORS,
   type FileRoute,
   type JsonRoute,
@@ -20,6 +22,7 @@ import { tunnelTo } from '@drover/protocol/node'
 import { cleanLine } from './clean-text.ts'
 import { CliError } from './cli-error.ts'
 import { followPin } from './follow-pin.ts'
+import { openSchema } from './open-schema.ts'
 import type { Profile } from './profile.ts'
 
 const LARGEST = 67_108_864
@@ -134,6 +137,7 @@ const sendOn = (socket: TLSSocket, profile: Profile, sent: Sent): Promise<Incomi
     host: new URL(profile.url).host,
     authorization: `Bearer ${profile.token}`,
     connection: 'close',
+    [API_LEVEL_HEADER]: String(API_LEVEL),
     ...type,
     ...(sent.method === 'GET' ? {} : { 'content-length': size }),
   }
@@ -242,7 +246,7 @@ const readAll = async (profile: Profile, answer: IncomingMessage): Promise<strin
 
 const judge = <K extends JsonRoute>(name: K, answer: Answer): RouteAnswer<K> => {
   if (answer.status < 200 || answer.status > 299) throw problem(answer)
-  const parsed = SHAPES[name].answer.safeParse(parse(answer.text))
+  const parsed = openSchema<unknown>(SHAPES[name].answer).safeParse(parse(answer.text))
   if (!parsed.success)
     throw new CliError(
       1,
@@ -267,7 +271,7 @@ const REFUSED = new Set([
 ])
 
 const problem = ({ status, retryAfter, text }: Answer): CliError => {
-  const parsed = ProblemSchema.safeParse(parse(text))
+  const parsed = openSchema(ProblemSchema).safeParse(parse(text))
   if (!parsed.success)
     return new CliError(
       1,
@@ -279,7 +283,7 @@ const problem = ({ status, retryAfter, text }: Answer): CliError => {
   const { code, message, remedy, faults } = parsed.data
   const next = retryAfter === null ? remedy : `Try again in ${inWords(retryAfter)}.`
   return new CliError(REFUSED.has(code) ? 3 : 1, `${message} (${code})`, {
-    remedy: next === '' ? ERRORS[code].remedy : next,
+    remedy: next === '' && Object.hasOwn(ERRORS, code) ? ERRORS[code].remedy : next,
     faults,
   })
 }

@@ -1,4 +1,13 @@
-import { chmodSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import {
+  chmodSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir, userInfo } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
@@ -33,6 +42,18 @@ it.each([
 })
 
 describe('the profile', () => {
+  it('has only the fields that every released CLI accepts, and keeps the epoch beside it', () => {
+    writeProfile({ ...PROFILE, epoch: 7 }, world.path)
+    expect(JSON.parse(readFileSync(world.path, 'utf8'))).toEqual(PROFILE)
+    expect(readProfile(world.path)).toEqual({ ...PROFILE, epoch: 7 })
+  })
+
+  it.each([{ epoch: 9 }, { key: 'drvk1_other' }])('counts as an older CLI rewrote it, with %j', (change) => {
+    writeProfile({ ...PROFILE, epoch: 7 }, world.path)
+    writeFileSync(world.path, JSON.stringify({ ...PROFILE, ...change }))
+    expect(readProfile(world.path)).toEqual({ ...PROFILE, ...change })
+  })
+
   it('is written for its owner alone, and read back', () => {
     writeProfile(PROFILE, world.path)
     expect([

@@ -56,17 +56,34 @@ export const readProfile = (path = profilePath()): Profile => {
       1,
       `${path} isn't a Drover profile (${parsed.error.issues[0]?.message ?? ''}): run \`drover init\` again`,
     )
-  return parsed.data
+  return { ...readEpoch(path, parsed.data.key), ...parsed.data }
+}
+
+/** The epoch is kept beside the profile, because the first released CLI refuses a profile that has one. */
+const epochPath = (profile: string): string => `${profile}.epoch`
+
+const EpochSchema = z.object({ key: z.string(), epoch: z.int().min(0) })
+
+/** An older CLI may have logged in to another coordinator since, and left the file as it was. */
+const readEpoch = (path: string, key: string): Pick<Profile, 'epoch'> => {
+  if (!existsSync(epochPath(path))) return {}
+  const { data } = EpochSchema.safeParse(readJson(readFileSync(epochPath(path), 'utf8')))
+  return data?.key === key ? { epoch: data.epoch } : {}
+}
+
+const writePrivate = (path: string, value: object): void => {
+  const temporary = `${path}.${String(process.pid)}`
+  writeFileSync(temporary, `${JSON.stringify(value, null, 2)}\n`, { mode: 0o600 })
+  chmodSync(temporary, 0o600)
+  renameSync(temporary, path)
 }
 
 /** Writes the profile whole, readable by its owner alone. */
-export const writeProfile = (profile: Profile, path = profilePath()): void => {
-  const temporary = `${path}.${String(process.pid)}`
+export const writeProfile = ({ epoch, ...profile }: Profile, path = profilePath()): void => {
   try {
     mkdirSync(dirname(path), { recursive: true, mode: 0o700 })
-    writeFileSync(temporary, `${JSON.stringify(profile, null, 2)}\n`, { mode: 0o600 })
-    chmodSync(temporary, 0o600)
-    renameSync(temporary, path)
+    if (epoch !== undefined) writePrivate(epochPath(path), { key: profile.key, epoch })
+    writePrivate(path, profile)
   } catch (error) {
     throw new CliError(
       1,

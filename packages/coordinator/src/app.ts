@@ -12,6 +12,7 @@ import { useNotFound } from './api/not-found.ts'
 import { useOpenApi } from './api/openapi.ts'
 import { useRecord } from './api/record.ts'
 import { registerRoutes } from './api/register.ts'
+import { useApiLevel } from './api/request-level.ts'
 import { useRights } from './api/rights.ts'
 import { useStrictJson } from './api/strict-body.ts'
 import type { Api } from './api/types.ts'
@@ -47,6 +48,7 @@ export const buildApp = async (context: Context, limits: ApiLimits = API_LIMITS)
   boundConnections(app.server, limits.connections)
   useBodyTime(app)
   useAnswerTime(app)
+  useApiLevel(app, context)
   useHostHeader(app, context)
   useRights(app, context, limits)
   useNotFound(app, context)

@@ -4,7 +4,7 @@
  * value never changes: a new step, parameter or fact gets a name with the value of the next release.
  */
 export const Capability = {
-  /** 1 (commit 0d90f54): clusters on SQLite and etcd, snapshots, restore and the firewall. */
+  /** 1 (0.1.0, commit 0d90f54): clusters on SQLite and etcd, snapshots, restore and the firewall. */
   base: 1,
 
   /** 2 (0.1.0, commit 3312bca9): takes over a running k3s, and releases it again. */
@@ -40,8 +40,8 @@ export const AGENT_CAPABILITY: number = Math.max(...Object.values(Capability))
 const ENTRY = /^capability\.([1-9]\d{0,5})$/
 
 /**
- * How HELLO carries the number: as an entry of `takes`. HELLO is parsed strictly, so a 0.1.0 coordinator
- * would refuse a new field, while it ignores an entry that it doesn't know.
+ * How HELLO carries the number: as an entry of `takes`. HELLO is parsed strictly, so the coordinator of
+ * commit 3312bca9 would refuse a new field, while it ignores an entry that it doesn't know.
  */
 export const capabilityEntry = (capability: number): string => `capability.${String(capability)}`
 

@@ -2,6 +2,7 @@ import * as z from 'zod'
 import { ACCESS_ERRORS } from './errors/access.ts'
 import { AGENT_ERRORS } from './errors/agents.ts'
 import { API_ERRORS } from './errors/api.ts'
+import { COMPATIBILITY_ERRORS } from './errors/compatibility.ts'
 import { SNAPSHOT_ERRORS } from './errors/snapshots.ts'
 import { STEP_ERRORS } from './errors/steps.ts'
 
@@ -11,6 +12,7 @@ import { STEP_ERRORS } from './errors/steps.ts'
  */
 export const ERRORS = {
   ...API_ERRORS,
+  ...COMPATIBILITY_ERRORS,
   ...AGENT_ERRORS,
   ...STEP_ERRORS,
   ...SNAPSHOT_ERRORS,

@@ -18,14 +18,16 @@ export {
   type Time,
   type Ms,
 } from './ids.ts'
-export { API_LEVEL } from './api-level.ts'
+export { API_LEVEL, API_LEVEL_HEADER } from './api-level.ts'
+export { type ApiLevels } from './resources/api-level.ts'
+export { once } from './once.ts'
 export { AGENT_CAPABILITY, Capability, capabilityEntry, capabilityOf } from './capability.ts'
 export { paramsForAgent, requiredCapability, STEP_CAPABILITIES } from './steps/step-capabilities.ts'
 export { ClaimSchema, type Claim } from './claim.ts'
 export { type Json, JsonSchema, canonicalJson } from './json.ts'
 export { ERRORS, type ErrorCode, ErrorCodeSchema, DroverError } from './errors.ts'
 export { type SaidCode, SaidSchema, type Said } from './said.ts'
-export { say, render } from './say/render.ts'
+export { isKnownCode, say, render } from './say/render.ts'
 export { NEXT_STEPS, nextStep } from './say/next-steps.ts'
 export { CHECKS, type CheckCode, type CheckText } from './say/check-sentences.ts'
 export { type CheckExplained, explainCheck } from './say/explain-check.ts'
@@ -346,6 +348,7 @@ export {
   type Token,
   InstallLineSchema,
   type InstallLine,
+  type TokenRevoked,
 } from './resources/token.ts'
 export { API_ROLES, type ApiRole, hasRight, mayGive, type Right } from './roles.ts'
 export { type RateClass, type Route } from './routes/route.ts'

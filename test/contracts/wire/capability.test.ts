@@ -22,7 +22,7 @@ it.each([
   expect(capabilityOf({ takes })).toBe(capability),
 )
 
-it('the agent reports its capability without a field that a 0.1.0 coordinator would refuse', async () => {
+it('the agent reports its capability without a field that the coordinator of 3312bca9 would refuse', async () => {
   const hello = await createHelloFacts({
     version: 'test',
     bundle: '/nonexistent',

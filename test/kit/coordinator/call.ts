@@ -1,3 +1,4 @@
+import { type Said } from '@drover/protocol'
 import type { TestCoordinator } from './coordinator.ts'
 
 /** One request as a test makes it; the Host header is a name that the coordinator advertises unless given. */
@@ -41,9 +42,15 @@ export const call = async (
   return { status: answer.statusCode, json: parse(answer.body), text: answer.body, headers: answer.headers }
 }
 
+/** Tests compare messages by code and arguments. The text that goes with each is in `TestAnswer.text`. */
+const withoutText = (_key: string, value: unknown): unknown => {
+  const { code, args, text } = (value ?? {}) as Partial<Said>
+  return code === undefined || args === undefined || text === undefined ? value : { code, args }
+}
+
 const parse = (text: string): TestAnswer['json'] => {
   try {
-    return JSON.parse(text) as TestAnswer['json']
+    return JSON.parse(text, withoutText) as TestAnswer['json']
   } catch {
     return {}
   }

@@ -1,5 +1,6 @@
 import type { CliCommand } from '../command.ts'
 import { adopt } from './adopt.ts'
+import { apiLevel } from './api-level.ts'
 import { apply, plan } from './apply.ts'
 import { approve } from './approve.ts'
 import { artifacts } from './artifacts.ts'
@@ -61,6 +62,7 @@ export const COMMANDS: readonly CliCommand[] = [
   remove,
   deleteCluster,
   release,
+  apiLevel,
   completion,
   completeWords,
 ]

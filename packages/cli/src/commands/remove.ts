@@ -1,5 +1,6 @@
 import { Argument } from 'commander'
 import { approveForecast } from '../approve-forecast.ts'
+import { cleanLine } from '../clean-text.ts'
 import { CliError } from '../cli-error.ts'
 import type { CliCommand } from '../command.ts'
 import { follow } from '../follow.ts'
@@ -39,8 +40,14 @@ export const remove: CliCommand = (program, io) => {
 const revoke = async (io: Io, id: string): Promise<void> => {
   if (!/^[a-z2-7]{10}$/.test(id))
     throw new CliError(2, `${id} isn't the ID of a token`, { remedy: 'List them with drover get tokens' })
-  await io.client().call('token.revoke', { params: { id } })
+  const { twins, related } = await io.client().call('token.revoke', { params: { id } })
   io.out(`token ${id} has been revoked; hosts that an install line let in stay\n`)
+  if (twins !== undefined)
+    io.out(`Also revoked, as made from it by rotation: ${cleanLine(twins.join(', '))}\n`)
+  if (related !== undefined)
+    io.out(
+      `Still valid, and possibly in the same hands: ${cleanLine(related.join(', '))}\nIf it was leaked, check them with drover get tokens -o wide\n`,
+    )
 }
 
 /** A file by its name or, where several have it, by the beginning of its hash. */

@@ -12,10 +12,10 @@ import { makeToken, type Token, tokenText } from '@drover/protocol/node'
 import { commit } from '../commit.ts'
 import type { Context } from '../context.ts'
 import { placeOfLogin } from '../place-of-login.ts'
-import { endTokens } from '../loop/end-tokens.ts'
 import { type ApiTokenRow, type Principal, readApiToken, readApiTokens } from '../store/api-tokens.ts'
 import { tokenDigest } from './authorize.ts'
 import { foundCluster } from './found.ts'
+import { endOwnToken } from './revoke-token.ts'
 import type { Handlers } from './types.ts'
 
 const DEFAULT_MS = 30 * 86_400_000
@@ -32,6 +32,7 @@ export const access: Handlers<'access'> = {
       ...ownToken(principal),
       id: token.id,
       digest: tokenDigest(token.secret),
+      rotated_from: ownToken(principal).id,
       created_at: context.wallTime(),
     }
     await context.turn(() => store(context, row, principal))
@@ -40,8 +41,7 @@ export const access: Handlers<'access'> = {
 
   'access.end': async (context, { principal }) => {
     const row = ownToken(principal)
-    const why = `${principal.name} has replaced it, or no longer needs it`
-    await context.turn(() => commit(context, endTokens([row], { now: context.now(), why })))
+    await endOwnToken(context, row)
     return showAccess({ ...row, revoked_at: context.now() })
   },
 
@@ -57,6 +57,8 @@ export const access: Handlers<'access'> = {
       created_at: context.wallTime(),
       expires_at: givenEnd(body, { now: context.wallTime(), last: ownToken(principal).expires_at }),
       revoked_at: null,
+      api_level: null,
+      rotated_from: null,
     }
     await context.turn(() => store(context, row, principal))
     return loginOf(context, token, row)
@@ -69,22 +71,11 @@ const loginOf = ({ settings, keys }: Context, token: Token, row: ApiTokenRow): L
   access: showAccess(row),
 })
 
-/**
- * Ends an API token at once; false where there is none that is still good and that this person may end: one's
- * own, one that one has made or, as admin, any.
- */
-export const removeAccess = (context: Context, id: string, principal: Principal): Promise<boolean> =>
-  context.turn(async () => {
-    const row = await readApiToken(context.db, id)
-    if (row === null || row.revoked_at !== null) return false
-    const isOwn = row.owner === principal.name || row.created_by === principal.name
-    if (principal.role !== 'admin' && !isOwn) return false
-    await commit(context, endTokens([row], { now: context.now(), why: `${principal.name} removed it` }))
-    return true
-  })
-
 const store = async (context: Context, row: ApiTokenRow, principal: Principal): Promise<void> => {
   const { id, owner: name, role, cluster, created_at: at } = row
+  // A request that was waiting for the lock must not outlive the removal of its token.
+  if ((await readApiToken(context.db, ownToken(principal).id))?.revoked_at !== null)
+    throw new DroverError('auth.missing', 'your token has been removed')
   if (name !== principal.name) await refuseTakenName(context, name, principal)
   const said = say('token.made', { who: principal.name, id, name, role })
   await commit(context, { apiTokens: [row], events: [{ at, cluster, said }] })

@@ -1,5 +1,6 @@
 import {
   ANSWERS,
+  API_LEVEL,
   API_ROLES,
   type ErrorCode,
   ERRORS,
@@ -91,7 +92,13 @@ const header = (name: string, description: string): Json => ({
   schema: { type: 'string' },
 })
 
-const headersOf = ({ method, about, answersSecret }: Route): readonly Json[] => [
+const LEVEL = header(
+  'Drover-Api-Level',
+  `${String(API_LEVEL)} for the answers described here; without it, the default of your token or the installation`,
+)
+
+const headersOf = ({ method, about, answersSecret, right, gives }: Route): readonly Json[] => [
+  ...(right === 'ticket' || gives === 'file' ? [] : [LEVEL]),
   ...(method === 'POST' && answersSecret !== true
     ? [
         header(

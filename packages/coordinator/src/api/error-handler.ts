@@ -1,5 +1,6 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { DroverError, type ErrorCode, ERRORS, type Fault, type Problem } from '@drover/protocol'
+import { problemForm } from '../api-levels/index.ts'
 import type { Log } from '../log.ts'
 import { isDiskFault } from '../store/is-disk-fault.ts'
 import { RateError } from './rate-error.ts'
@@ -45,7 +46,8 @@ const answer = (request: FastifyRequest, reply: FastifyReply, error: DroverError
     faults: error instanceof FaultsError ? [...error.faults] : [],
   }
   if (error instanceof RateError) reply.header('retry-after', String(error.retryAfter))
-  return reply.status(ERRORS[error.code].status).type('application/json').send(JSON.stringify(body))
+  const text = JSON.stringify(problemForm(request.apiLevel).convert(body))
+  return reply.status(ERRORS[error.code].status).type('application/json').send(text)
 }
 
 type Issue = {

@@ -1,5 +1,6 @@
 import type { ServerResponse } from 'node:http'
-import { type Event, EventSeqSchema } from '@drover/protocol'
+import { type Event, EventSeqSchema, ROUTES } from '@drover/protocol'
+import { answerForms } from '../api-levels/index.ts'
 import type { Context } from '../context.ts'
 import { readEvents } from '../store/events.ts'
 import type { Handlers } from './types.ts'
@@ -16,20 +17,26 @@ export const events: Handlers<'event'> = {
     const after = query.after ?? EventSeqSchema.safeParse(headers['last-event-id']).data
     const from = after === undefined ? null : await resumeAfter(context, request, Number(after))
     reply.hijack()
-    const reader = { raw: reply.raw, sees: (event: Event) => maySee(context, request, event) }
+    const { convert } = answerForms(ROUTES['event.follow'])(request.apiLevel)
+    const reader = { raw: reply.raw, sees: (event: Event) => maySee(context, request, event), convert }
     await stream(context, reader, from)
     return reply
   },
 }
 
-/** Where events go, and which of them. */
-type Reader = { readonly raw: ServerResponse; readonly sees: (event: Event) => boolean }
+/** Where events go, and which of them, and in which form. */
+type Reader = {
+  readonly raw: ServerResponse
+  readonly sees: (event: Event) => boolean
+  readonly convert: (event: Event) => unknown
+}
 
 /**
  * Listens before it reads the history, so that nothing falls between the two; each event is written once, in
  * order. Of a reader that has gone, or cannot be served, nothing stays behind.
  */
-const stream = async (context: Context, { raw, sees }: Reader, after: number | null): Promise<void> => {
+const stream = async (context: Context, reader: Reader, after: number | null): Promise<void> => {
+  const { raw, sees, convert } = reader
   raw.writeHead(200, {
     'content-type': 'text/event-stream',
     'cache-control': 'no-store',
@@ -44,7 +51,7 @@ const stream = async (context: Context, { raw, sees }: Reader, after: number | n
     last = event.seq
     if (!sees(event)) return
     if (raw.writableLength < MOST_WAITING)
-      raw.write(`id: ${String(event.seq)}\ndata: ${JSON.stringify(event)}\n\n`)
+      raw.write(`id: ${String(event.seq)}\ndata: ${JSON.stringify(convert(event))}\n\n`)
     else raw.destroy()
   }
   const stop = context.listen((event) => (isLive ? write(event) : early.push(event)))

@@ -12,6 +12,7 @@ import { forecasts } from './forecasts.ts'
 import { health } from './health.ts'
 import { hosts } from './hosts.ts'
 import { installer } from './installer.ts'
+import { levels } from './levels.ts'
 import { live } from './live.ts'
 import { metrics } from './metrics.ts'
 import { receivers } from './receivers.ts'
@@ -37,6 +38,7 @@ export const HANDLERS: Handlers<string> = {
   ...runs,
   ...tokens,
   ...access,
+  ...levels,
   ...artifacts,
   ...snapshots,
   ...copies,

@@ -1,4 +1,5 @@
-import { DroverError, type Live, type LiveChange } from '@drover/protocol'
+import { DroverError, type Live, type LiveChange, ROUTES } from '@drover/protocol'
+import { type AnswerForm, answerForms } from '../api-levels/index.ts'
 import type { Context } from '../context.ts'
 import { differ, liveWithin } from '../live/differ.ts'
 import { feedOf, type Follower } from '../live/feed.ts'
@@ -10,7 +11,9 @@ import type { Handlers } from './types.ts'
 const BEAT = 15_000
 const MOST_WAITING = 4_194_304
 
-const textOf = onceFor((change: LiveChange): string => `data: ${JSON.stringify(change)}\n\n`)
+const writerOf = onceFor(({ convert }: AnswerForm) =>
+  onceFor((change: LiveChange): string => `data: ${JSON.stringify(convert(change))}\n\n`),
+)
 
 /** For a token of one cluster: what differs in its part of the picture. The first change has all of that. */
 const within = (cluster: string, write: (change: LiveChange) => void): Follower => {
@@ -37,7 +40,8 @@ export const live: Handlers<'live'> = {
     return cluster === null ? picture : liveWithin(picture, cluster)
   },
 
-  'live.follow': async (context, { query, principal }, reply) => {
+  'live.follow': async (context, { query, principal, apiLevel }, reply) => {
+    const textOf = writerOf(answerForms(ROUTES['live.follow'])(apiLevel))
     const [feed, { raw }] = [feedOf(context), reply]
     const picture = await feed.picture()
     let seq = Number(query.after)

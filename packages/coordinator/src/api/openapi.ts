@@ -1,14 +1,16 @@
+import { API_LEVEL } from '@drover/protocol'
 import swagger, { type SwaggerTransform, type SwaggerTransformObject } from '@fastify/swagger'
 import { createJsonSchemaTransform, createJsonSchemaTransformObject } from 'fastify-type-provider-zod'
 import type { JSONSchema, $ZodType } from 'zod/v4/core'
 import { describeRoutes, type Operation } from './describe-routes.ts'
+import { withOpenAnswers } from './open-answers.ts'
 import { TAGS } from './tags.ts'
 import type { Api } from './types.ts'
 
 const ABOUT = `Turns bare Linux hosts into highly available k3s clusters.
 
 Send an API token with each request: \`Authorization: Bearer drvp1_…\`. Every error has the form \`Problem\`: go by its \`code\`, show its \`message\`.
-Fields and codes may be added, so ignore those that you don't know. Times are milliseconds since 1970.`
+This describes API level ${String(API_LEVEL)}: name it in the header \`Drover-Api-Level\`. Answers are open, so ignore fields and states that you don't know, and show the \`text\` of a message whose code you don't know. Requests are strict. Times are milliseconds since 1970.`
 
 /**
  * OpenAPI 3.1 from the same schemas and tables that the handlers are held to. It is served, with the `urls`
@@ -65,7 +67,8 @@ type Doc = {
 }
 
 const transformObject: SwaggerTransformObject = (document) => {
-  const whole = withoutTwins(JSON.stringify(emit(document)))
+  const emitted = emit(document) as unknown as Doc
+  const whole = withoutTwins(JSON.stringify(withOpenAnswers(emitted, [...KEPT, 'Problem'])))
   return withoutUnused({
     ...whole,
     paths: describeRoutes(whole.paths),

@@ -2,11 +2,8 @@ import type { FastifyReply, FastifyRequest } from 'fastify'
 import * as z from 'zod'
 import { errorsOf, type Route, ROUTE_NAMES, type RouteName, ROUTES, SHAPES } from '@drover/protocol'
 import type { Context } from '../context.ts'
-import { inPieces } from '../in-pieces.ts'
+import { answerSender } from './answer-sender.ts'
 import { HANDLERS } from './index.ts'
-import { itemWriter } from './item-writer.ts'
-import { listBody } from './list-body.ts'
-import { sendPackedJson } from './packed.ts'
 import { queryCheck, withinLimit } from './query.ts'
 import { inWordsOf } from './remedy.ts'
 import type { Api } from './types.ts'
@@ -32,7 +29,7 @@ const register = (app: Api, context: Context, name: RouteName): void => {
   const route = routeOf(name)
   const { method, path: url, bodyLimit, status = 200 } = route
   const handler = HANDLERS[name] as AnyHandler
-  const item = itemWriter(name)
+  const send = answerSender(name)
   app.route({
     method,
     url,
@@ -43,11 +40,8 @@ const register = (app: Api, context: Context, name: RouteName): void => {
     handler: async (request, reply) => {
       const answer = await withinCluster(context, request, await handler(context, request, reply))
       if (route.gives !== undefined) return reply
-      if (route.isPacked === true) return sendPackedJson(reply, answer as object)
-      const shown = inWordsOf(request, withinLimit(request, answer))
-      if (item === null || !Array.isArray(shown)) return reply.status(status).send(shown)
-      const items = await inPieces<unknown, string>(shown, item)
-      return reply.status(status).type('application/json; charset=utf-8').send(listBody(items, reply.raw))
+      const shown = route.isPacked === true ? answer : inWordsOf(request, withinLimit(request, answer))
+      return send(reply.status(status), shown)
     },
   })
 }

@@ -38,6 +38,7 @@ export const TAGS: { readonly [N in Noun]: Tag } = {
   artifact: FILES,
   installer: FILES,
   api: COORDINATOR,
+  level: COORDINATOR,
   health: COORDINATOR,
   event: COORDINATOR,
   task: { name: 'Background tasks', description: 'What the coordinator does periodically, and how it went.' },

@@ -2,10 +2,10 @@ import { DroverError, type JoinTokenBody, type Token } from '@drover/protocol'
 import { makeToken, tokenSigningKey, tokenText } from '@drover/protocol/node'
 import type { Context } from '../context.ts'
 import { type ApiTokenRow, readApiTokens } from '../store/api-tokens.ts'
-import { insertJoinToken, type JoinTokenRow, readJoinTokens, revokeJoinToken } from '../store/join-tokens.ts'
+import { insertJoinToken, type JoinTokenRow, readJoinTokens } from '../store/join-tokens.ts'
 import { clusterOf, hostByName } from '../world/world.ts'
-import { removeAccess } from './access.ts'
 import { installLine } from './install-line.ts'
+import { revokeToken } from './revoke-token.ts'
 import type { Handlers } from './types.ts'
 
 const MANY = 50
@@ -36,6 +36,7 @@ export const tokens: Handlers<'token'> = {
       approve: body.approve,
       replaces: body.replace ?? null,
       createdBy: principal.name,
+      creatorRole: principal.role,
       createdAt: context.wallTime(),
       expiresAt: context.wallTime() + body.forMinutes * 60_000,
       revokedAt: null,
@@ -45,14 +46,7 @@ export const tokens: Handlers<'token'> = {
     return { token: showJoin(row), line, expiresAt: row.expiresAt, uses: body.count }
   },
 
-  'token.revoke': async (context, { params: { id }, principal }) => {
-    const isJoin = await revokeJoinToken(context.db, id, context.wallTime())
-    if (isJoin) context.removals.add([id])
-    const revoked = isJoin || (await removeAccess(context, id, principal))
-    if (!revoked)
-      throw new DroverError('resource.unknown', `there is no valid token ${id} that you could remove`)
-    return { revoked: id }
-  },
+  'token.revoke': (context, { params: { id }, principal }) => revokeToken(context, id, principal),
 }
 
 /** A new host takes the name of another only where that one is away and works in no cluster. */

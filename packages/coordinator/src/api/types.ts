@@ -20,6 +20,8 @@ declare module 'fastify' {
   interface FastifyRequest {
     /** Who asks; set before any handler runs. */
     principal: Principal
+    /** The API level that its answer is written for. */
+    apiLevel: number
     /** Set where the answer is to be kept under an Idempotency-Key. */
     replay: { readonly key: string; readonly digest: string; readonly done: () => void } | null
     /** What the request spent of a class of its own. */

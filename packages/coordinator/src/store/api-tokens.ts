@@ -4,13 +4,19 @@ import type { Schema } from './schema.ts'
 
 /**
  * A stored API token: SHA-256 of its secret, its role and owner; `cluster`: the only one that it is for, or
- * null; `created_by`: null where root made it on the coordinator.
+ * null; `created_by`: null where root made it on the coordinator; `api_level`: its own default level, if any;
+ * `rotated_from`: the token that it is a twin of.
  */
 export type ApiTokenRow = Schema['api_token']
 
+type Optional = 'cluster' | 'created_by' | 'api_level' | 'rotated_from'
+
 /** A new one; it is for all clusters unless it says otherwise. */
-export type NewApiToken = Omit<ApiTokenRow, 'cluster' | 'created_by'> &
-  Partial<Pick<ApiTokenRow, 'cluster' | 'created_by'>>
+export type NewApiToken = Omit<ApiTokenRow, Optional> & Partial<Pick<ApiTokenRow, Optional>>
+
+/** True for a token that is neither revoked nor expired. */
+export const isValidToken = (row: ApiTokenRow, now: Time): boolean =>
+  row.revoked_at === null && row.expires_at > now
 
 /** Stores a new API token. */
 export const insertApiToken = async (db: Db, row: NewApiToken): Promise<void> => {
@@ -22,7 +28,7 @@ export const writeApiToken = async (db: Db, row: ApiTokenRow): Promise<void> => 
   await db
     .insertInto('api_token')
     .values(row)
-    .onConflict((on) => on.column('id').doUpdateSet({ revoked_at: row.revoked_at }))
+    .onConflict((on) => on.column('id').doUpdateSet({ revoked_at: row.revoked_at, api_level: row.api_level }))
     .execute()
 }
 

@@ -1,4 +1,4 @@
-import { DroverError, type Time } from '@drover/protocol'
+import { type ApiRole, DroverError, type Time } from '@drover/protocol'
 import type { Db } from './db.ts'
 import { DOCUMENTS, JSON_VERSION, readJson, type RowRef } from './json/index.ts'
 import type { Schema } from './schema.ts'
@@ -15,6 +15,8 @@ export type JoinTokenRow = {
   readonly approve: 'auto' | 'manual'
   readonly replaces: string | null
   readonly createdBy: string
+  /** Absent: operator. */
+  readonly creatorRole?: ApiRole
   readonly createdAt: Time
   readonly expiresAt: Time
   readonly revokedAt: Time | null
@@ -36,6 +38,7 @@ export const insertJoinToken = async (db: Db, row: JoinTokenRow): Promise<void> 
       approve: row.approve,
       replaces: row.replaces,
       created_by: row.createdBy,
+      creator_role: row.creatorRole ?? 'operator',
       created_at: row.createdAt,
       expires_at: row.expiresAt,
       revoked_at: row.revokedAt,
@@ -102,6 +105,7 @@ const fromRow = (row: Schema['join_token']): JoinTokenRow => ({
   approve: row.approve,
   replaces: row.replaces,
   createdBy: row.created_by,
+  creatorRole: row.creator_role,
   createdAt: row.created_at,
   expiresAt: row.expires_at,
   revokedAt: row.revoked_at,

@@ -40,6 +40,7 @@ type JoinTokens = Versioned & {
   labels: Json
   approve: 'auto' | 'manual'
   replaces: string | null
+  creator_role: ApiRole
   created_by: string
   created_at: number
   expires_at: number
@@ -55,6 +56,8 @@ type ApiTokens = {
   revoked_at: number | null
   cluster: string | null
   created_by: string | null
+  api_level: number | null
+  rotated_from: string | null
 }
 type Orders = Versioned & {
   id: string

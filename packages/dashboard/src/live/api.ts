@@ -1,5 +1,7 @@
 import type { Problem } from '@drover/protocol'
 import {
+  API_LEVEL,
+  API_LEVEL_HEADER,
   fillPath,
   type JsonRoute,
   type PageRoute,
@@ -57,7 +59,7 @@ export const createApi = (onSignedOut: () => void): Api => {
     const answer = await fetch(url, {
       ...init,
       cache: 'no-store',
-      headers: { ...headers, 'x-drover-key': key },
+      headers: { ...headers, 'x-drover-key': key, [API_LEVEL_HEADER]: String(API_LEVEL) },
     }).catch(unanswered)
     if (answer.ok) return answer
     if (answer.status === 401 && key === (localStorage.getItem(KEY) ?? '')) onSignedOut()

@@ -47,5 +47,14 @@ export type InstallLine = z.infer<typeof InstallLineSchema>
 
 /** The id of a join or API token. */
 export const TokenIdSchema = z.string().regex(/^[a-z2-7]{10}$/)
-/** Answer of DELETE /tokens/:id: its id. */
-export const TokenRevokedSchema = z.strictObject({ revoked: z.string() })
+/** Answer of DELETE /tokens/:id. */
+export const TokenRevokedSchema = z.strictObject({
+  revoked: z.string(),
+  twins: z
+    .array(z.string())
+    .exactOptional()
+    .describe('tokens that were made from it by rotation, and ended with it'),
+  related: z.array(z.string()).exactOptional().describe('valid tokens that whoever had it may have too'),
+})
+/** See {@link TokenRevokedSchema}. */
+export type TokenRevoked = z.infer<typeof TokenRevokedSchema>

@@ -27,6 +27,9 @@ const SNAPSHOT_CHOICE = [
 export const ANSWERS: { readonly [K in RouteName]: Answers } = {
   'api.start': { good: 'The routes to begin with; for browsers, a page', media: 'application/json' },
   'api.description': { good: 'The description, in OpenAPI 3.1', media: 'application/json' },
+  'level.read': { good: 'The default API levels' },
+  'level.set': { good: 'The default API levels' },
+  'level.token': { good: "The token's default API level" },
   'health.read': { good: 'How the coordinator is' },
   'host.list': { good: 'The hosts' },
   'host.read': { good: 'The host' },
@@ -162,6 +165,7 @@ const COMMON_ERRORS = [
   'request.invalid',
   'auth.forbidden',
   'request.host',
+  'request.level',
   'request.rate',
   'storage.full',
   'internal',

@@ -9,6 +9,12 @@ import {
 } from '../ids.ts'
 import { ProbedSchema } from '../messages/probe.ts'
 import { AccessBodySchema, AccessSchema, LoginSchema } from '../resources/access.ts'
+import {
+  ApiLevelBodySchema,
+  ApiLevelsSchema,
+  TokenApiLevelBodySchema,
+  TokenApiLevelSchema,
+} from '../resources/api-level.ts'
 import { ArtifactQuerySchema, ArtifactRemovedSchema, ArtifactSchema } from '../resources/artifact.ts'
 import {
   AuditEntrySchema,
@@ -159,6 +165,13 @@ export const SHAPES = {
   'access.own': { answer: AccessSchema },
   'access.rotate': { answer: LoginSchema },
   'access.end': { answer: AccessSchema },
+  'level.read': { answer: ApiLevelsSchema },
+  'level.set': { body: ApiLevelBodySchema, answer: ApiLevelsSchema },
+  'level.token': {
+    params: { id: TokenIdSchema },
+    body: TokenApiLevelBodySchema,
+    answer: TokenApiLevelSchema,
+  },
   'artifact.list': { query: ListQuerySchema, answer: z.array(ArtifactSchema) },
   'artifact.import': { params: { sha256: Sha256Schema }, query: ArtifactQuerySchema, answer: ArtifactSchema },
   'artifact.remove': { params: { sha256: Sha256Schema }, answer: ArtifactRemovedSchema },

@@ -1,5 +1,5 @@
 import type { Said } from '../said.ts'
-import { say, render } from './render.ts'
+import { isKnownCode, say, render } from './render.ts'
 import { byName, shortNames } from './host-names.ts'
 import { SENTENCES } from './sentences.ts'
 
@@ -10,9 +10,9 @@ export type About = { readonly said: Said; readonly on: readonly string[] }
 const LISTS: readonly string[] = ['witnesses', 'hosts', 'others', 'ip']
 
 /** What must be equal for two explanations to be one: all but the host, numbers, and lists of hosts. */
-export const alikeKey = ({ code, args }: Said): string =>
+export const alikeKey = ({ code, args, text }: Said): string =>
   JSON.stringify([
-    code,
+    isKnownCode(code) ? code : (text ?? code),
     ...Object.entries(args)
       .filter(([name, value]) => name !== 'host' && typeof value !== 'number' && !LISTS.includes(name))
       .toSorted(([a], [b]) => (a < b ? -1 : 1)),
@@ -36,6 +36,7 @@ const mergeValues = (values: readonly (string | number)[]): string | number => {
 /** One explanation for several that are alike: of the host it says «each», of numbers from which to which. */
 export const mergeSaid = (all: readonly [Said, ...Said[]]): Said => {
   const [first] = all
+  if (!isKnownCode(first.code)) return first
   const names = Object.keys(first.args)
   const isOneHost = all.every(({ args }) => args['host'] === first.args['host'])
   return {

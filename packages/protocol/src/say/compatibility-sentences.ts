@@ -3,6 +3,8 @@ export const COMPATIBILITY_SENTENCES = {
   'finding.agent-too-old': 'the Drover agent on {host} is too old for {what}',
   'agent-too-old.step': 'the step {step}',
   'agent-too-old.rotation': 'replacing {what}',
+  'api-level.set': '{who} set the default API level to {level}',
+  'api-level.token': '{who} set the API level of token {id} to {level}',
 } as const
 
 /** The next step for each of these findings. */

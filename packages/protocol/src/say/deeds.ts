@@ -33,6 +33,8 @@ export const DEEDS: Readonly<Record<Recorded, string | null>> = {
   'access.make': 'create an API token for #',
   'access.rotate': 'replace their own token',
   'access.end': 'end their own token',
+  'level.set': 'change the default API level',
+  'level.token': 'change the API level of the token #',
   'artifact.import': 'import the file #',
   'artifact.remove': 'remove the file #',
   'snapshot.take': 'take a snapshot of #',

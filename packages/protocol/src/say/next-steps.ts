@@ -293,5 +293,5 @@ export const NEXT_STEPS: Readonly<Record<FindingCode, string>> = {
 const isFinding = (code: SaidCode): code is FindingCode => Object.hasOwn(NEXT_STEPS, code)
 
 /** What to do about a finding, as a sentence; null for what is no finding. */
-export const nextStep = ({ code, args }: Said): string | null =>
-  isFinding(code) ? fill(NEXT_STEPS[code], args) : null
+export const nextStep = ({ code, args, nextStep: given }: Said): string | null =>
+  isFinding(code) ? fill(NEXT_STEPS[code], args) : (given ?? null)

@@ -8,6 +8,9 @@ export const say = (code: SaidCode, args: Said['args'] = {}): Said => ({ code, a
 export const fill = (text: string, args: Said['args']): string =>
   text.replaceAll(/\{(\w+)\}/g, (_, key: string) => String(args[key] ?? '?'))
 
-/** The sentence for people; a page that is older than its coordinator shows the code of a new one. */
-export const render = (said: Said): string =>
-  fill(Object.hasOwn(SENTENCES, said.code) ? SENTENCES[said.code] : said.code, said.args)
+/** False for a code that only a newer coordinator has. */
+export const isKnownCode = (code: string): code is SaidCode => Object.hasOwn(SENTENCES, code)
+
+/** The sentence for people. For a code that this version doesn't know, it is the coordinator's text. */
+export const render = ({ code, args, text }: Said): string =>
+  isKnownCode(code) ? fill(SENTENCES[code], args) : (text ?? code)

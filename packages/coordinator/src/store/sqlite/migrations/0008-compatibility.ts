@@ -5,9 +5,9 @@ import { API_LEVEL } from '@drover/protocol'
  * they replace and the role of their creator.
  *
  * The default level follows from the setting `first-schema`, which `migrate` stores with the first migration
- * that it runs: 0 is a new installation, and 0.1.0 had schema 6. A capability is replaced by the reported one
- * when the host connects; until then it is 2 where the inventory has traits, which came with that capability.
- * A join token's creator had at most the highest role among the API tokens of that name.
+ * that it runs: 0 is a new installation, and commit 3312bca9 had schema 6. A capability is replaced by the
+ * reported one when the host connects; until then it is 2 where the inventory has traits, which came with
+ * that capability. A join token's creator had at most the highest role among the API tokens of that name.
  */
 export const COMPATIBILITY = `
 INSERT INTO setting (key, value)

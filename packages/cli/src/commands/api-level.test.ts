@@ -1,0 +1,34 @@
+import { run } from '@drover/test/kit/cli/run-command.ts'
+import { expect, it } from 'vitest'
+
+const ID = 'abcdefghij'
+const LEVELS = { newest: 3, default: 2, tokens: [{ id: ID, name: 'anna', level: 1 }] }
+const answers = {
+  'GET /api/v1/api-level': LEVELS,
+  'PUT /api/v1/api-level': LEVELS,
+  [`PUT /api/v1/access/${ID}/api-level`]: { id: ID, name: 'anna', level: 1 },
+}
+
+it('drover api-level shows the default of the installation and those of tokens', async () => {
+  expect((await run(['api-level'], { answers })).said.out).toBe(
+    `Clients that name no API level get level 2; the newest is 3.\nWith token ${ID} (anna) they get level 1.\n`,
+  )
+  expect(JSON.parse((await run(['api-level', '-o', 'json'], { answers })).said.out)).toEqual(LEVELS)
+})
+
+it.each([
+  [['2'], 2],
+  [['1', '--for-token', ID], 1],
+  [['default', '--for-token', ID], null],
+])('drover api-level %j sets the level %s', async (words, level) => {
+  const { code, bodies } = await run(['api-level', ...words], { answers })
+  expect([code, bodies]).toEqual([0, [{ level }]])
+})
+
+it.each([[['0']], [['4']], [['default']], [['--for-token', ID]], [['1', '--for-token', 'anna']]])(
+  'drover api-level %j is refused before anything is sent',
+  async (words) => {
+    const { code, bodies } = await run(['api-level', ...words], { answers })
+    expect([code, bodies]).toEqual([2, []])
+  },
+)

@@ -1,0 +1,78 @@
+import { Option } from 'commander'
+import { API_LEVEL, type ApiLevels } from '@drover/protocol'
+import { cleanText } from '../clean-text.ts'
+import { CliError } from '../cli-error.ts'
+import type { CliCommand } from '../command.ts'
+import type { Io } from '../io.ts'
+import { jsonText } from '../render/machine.ts'
+
+type Options = { readonly forToken?: string; readonly output: 'text' | 'json' }
+
+const HELP = `
+Level 1 works with every drover 0.1.0. Level 2 tells more, but only suits those that have the command "token".
+From 0.2.0 on, drover names its own level.
+Example: drover api-level 2 --for-token abcdefghij`
+
+/** `drover api-level [LEVEL] [--for-token ID]` */
+export const apiLevel: CliCommand = (program, io) => {
+  program
+    .command('api-level')
+    .description('show or set the API level for clients that name none, such as older drover commands')
+    .argument('[level]', `1 to ${String(API_LEVEL)}; with --for-token also default`)
+    .option('--for-token <id>', 'set it only for this API token (drover get tokens)')
+    .addOption(new Option('-o, --output <form>', 'output format').choices(['text', 'json']).default('text'))
+    .addHelpText('after', HELP)
+    .action((level: string | undefined, { forToken, output }: Options) =>
+      forToken === undefined ? ofInstallation(io, level, output) : ofToken(io, level, { forToken, output }),
+    )
+}
+
+const levelOf = (text: string): number => {
+  if (/^[1-9]\d?$/.test(text) && Number(text) <= API_LEVEL) return Number(text)
+  throw new CliError(2, `${JSON.stringify(text.slice(0, 20))} isn't an API level`, {
+    remedy: `Give a number from 1 to ${String(API_LEVEL)}, or default together with --for-token ID.`,
+  })
+}
+
+const levelsText = ({ default: level, newest, tokens }: ApiLevels): string =>
+  [
+    `Clients that name no API level get level ${String(level)}; the newest is ${String(newest)}.\n`,
+    ...tokens.map(
+      (token) => `With token ${token.id} (${token.name}) they get level ${String(token.level)}.\n`,
+    ),
+  ].join('')
+
+const ofInstallation = async (
+  io: Io,
+  given: string | undefined,
+  output: Options['output'],
+): Promise<void> => {
+  const body = given === undefined ? null : { level: levelOf(given) }
+  const levels = await (body === null
+    ? io.client().call('level.read')
+    : io.client().call('level.set', { body }))
+  io.out(output === 'json' ? jsonText(levels) : cleanText(levelsText(levels)))
+}
+
+const ofToken = async (
+  io: Io,
+  given: string | undefined,
+  { forToken: id, output }: Required<Options>,
+): Promise<void> => {
+  if (!/^[a-z2-7]{10}$/.test(id))
+    throw new CliError(2, `${JSON.stringify(id.slice(0, 20))} isn't the ID of a token`, {
+      remedy: 'List them with drover get tokens',
+    })
+  if (given === undefined)
+    throw new CliError(2, '--for-token needs a level', {
+      remedy: `For example: drover api-level 2 --for-token ${id}`,
+    })
+  const level = given === 'default' ? null : levelOf(given)
+  const token = await io.client().call('level.token', { params: { id }, body: { level } })
+  const gets = level === null ? "the installation's default" : `level ${String(level)}`
+  io.out(
+    output === 'json'
+      ? jsonText(token)
+      : cleanText(`With token ${id} (${token.name}), clients that name no API level get ${gets}.\n`),
+  )
+}

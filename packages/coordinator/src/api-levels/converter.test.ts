@@ -1,0 +1,77 @@
+import { render, type Said, say } from '@drover/protocol'
+import { expect, it } from 'vitest'
+import { createCompiler } from './converter.ts'
+import { LEVEL_1 } from './level-1.ts'
+import { LEVEL_2 } from './level-2.ts'
+import type { Shape } from './shape.ts'
+import { withTexts } from './with-texts.ts'
+
+const STATE: Shape = { kind: 'enum', values: ['done', 'failed'] }
+const NAME: Shape = { kind: 'text', pattern: '^[a-z]+$' }
+const object = (more: object = {}): Shape => ({ kind: 'object', fields: { a: NAME }, ...more })
+
+it.each<[what: string, shape: Shape, value: unknown, converted: unknown]>([
+  ['drops an unknown field', object(), { a: 'x', b: 1 }, { a: 'x' }],
+  ['maps a new state', STATE, 'abandoned', 'failed'],
+  [
+    'maps a new error code by its status',
+    { kind: 'enum', values: ['resource.conflict'] },
+    'vip.taken',
+    'resource.conflict',
+  ],
+  ['leaves out an optional field without an older form', object({ optional: ['a'] }), { a: 'X' }, {}],
+  ['gives such a field its default', object({ defaults: { a: 'auto' } }), { a: 'X' }, { a: 'auto' }],
+  [
+    'keeps an item whose required field has no older form',
+    { kind: 'list', of: object() },
+    [{ a: 'X' }],
+    [{ a: 'X' }],
+  ],
+  ['sends null where that is allowed', { kind: 'union', of: [NAME, 'null'] }, 'X', null],
+  [
+    'takes the member of a union that has the fields',
+    { kind: 'union', of: [object(), { kind: 'object', fields: { b: 'number' } }] },
+    { b: 1, c: 2 },
+    { b: 1 },
+  ],
+  [
+    'leaves out new kinds of list items',
+    { kind: 'list', of: 'number', max: 2 },
+    [1, 'ingress', 2, 3],
+    [1, 2],
+  ],
+  [
+    'leaves out new keys of a record',
+    { kind: 'record', keys: STATE, of: 'number' },
+    { failed: 1, abandoned: 2 },
+    { failed: 1 },
+  ],
+  ['cuts a text that has become longer', { kind: 'text', max: 3 }, 'abcdef', 'abc'],
+])('the conversion %s', (_what, shape, value, converted) =>
+  expect(createCompiler(LEVEL_2)(shape)(value)).toEqual(converted),
+)
+
+const FINDING = say('finding.agent-too-old', { host: 'one', what: 'it' })
+const TEXT = 'the Drover agent on one is too old for it'
+
+it.each([LEVEL_1, LEVEL_2])('a new message code keeps its text and next step at level $level', (level) => {
+  const convert = createCompiler(level)('message')
+  const older = convert(FINDING) as Said
+  expect(level.codes).toContain(older.code)
+  expect(older.args['code']).toBe(FINDING.code)
+  expect(render(older)).toContain(`${TEXT}; next: to update it, run drover install-line`)
+  expect(convert(say('host.online', { host: 'one' }))).toEqual(say('host.online', { host: 'one' }))
+})
+
+it('an open answer has the text of each message, and shares the parts that have none', () => {
+  const answer = { inventory: { cpus: [1] }, findings: [{ said: FINDING }], spec: { values: FINDING } }
+  const open = withTexts(answer) as typeof answer
+  expect(open.findings[0]?.said).toEqual({
+    ...FINDING,
+    text: TEXT,
+    nextStep: expect.stringContaining('install-line') as string,
+  })
+  expect(open.inventory).toBe(answer.inventory)
+  expect(open.spec).toBe(answer.spec)
+  expect(FINDING).not.toHaveProperty('text')
+})

@@ -1,0 +1,35 @@
+import type { FastifyReply } from 'fastify'
+import { type Route, type RouteName, ROUTES } from '@drover/protocol'
+import { type AnswerForm, answerForms } from '../api-levels/index.ts'
+import { inPieces } from '../in-pieces.ts'
+import { onceFor } from '../once-for.ts'
+import { itemWriter } from './item-writer.ts'
+import { listBody } from './list-body.ts'
+import { sendPackedJson } from './packed.ts'
+
+type Send = (reply: FastifyReply, answer: unknown) => FastifyReply | Promise<FastifyReply>
+
+const JSON_TYPE = 'application/json; charset=utf-8'
+
+const senderIn = (name: RouteName, form: AnswerForm): Send => {
+  const { isPacked }: Route = ROUTES[name]
+  if (isPacked === true) {
+    const convert = onceFor<object, unknown>(form.convert)
+    return (reply, answer) => sendPackedJson(reply, convert(answer as object) as object)
+  }
+  const item = itemWriter(name, form)
+  if (item !== null)
+    return async (reply, list) =>
+      reply.type(JSON_TYPE).send(listBody(await inPieces(list as unknown[], item), reply.raw))
+  // Fastify checks an object against the route's schema, and sends a string as it is.
+  return form.isCurrent
+    ? (reply, answer) => reply.send(form.convert(answer))
+    : (reply, answer) => reply.type(JSON_TYPE).send(JSON.stringify(form.convert(answer)))
+}
+
+/** Sends the JSON answers of a route, each at the API level of its request. Lists are written in pieces. */
+export const answerSender = (name: RouteName): Send => {
+  const forms = answerForms(ROUTES[name])
+  const senders = onceFor((form: AnswerForm) => senderIn(name, form))
+  return (reply, answer) => senders(forms(reply.request.apiLevel))(reply, answer)
+}

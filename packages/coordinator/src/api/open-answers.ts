@@ -1,0 +1,51 @@
+type Node = Readonly<Record<string, unknown>>
+
+/** An OpenAPI document, as far as it has schemas. */
+type Document = {
+  readonly components: { readonly schemas: Node }
+  readonly paths: Readonly<Record<string, Readonly<Record<string, { readonly responses: Node }>>>>
+}
+
+const mapValues = <A, B>(
+  record: Readonly<Record<string, A>>,
+  map: (value: A, key: string) => B,
+): Record<string, B> =>
+  Object.fromEntries(Object.entries(record).map(([key, value]) => [key, map(value, key)]))
+
+/** Objects may have other fields, and an `enum` becomes an `x-extensible-enum`: the values known so far. */
+const open = (node: unknown): unknown => {
+  if (Array.isArray(node)) return node.map(open)
+  if (typeof node !== 'object' || node === null) return node
+  const opened = mapValues(node as Node, open)
+  if (opened['additionalProperties'] === false) delete opened['additionalProperties']
+  const { enum: values, ...rest } = opened
+  return opened['type'] === 'string' && Array.isArray(values)
+    ? { ...rest, 'x-extensible-enum': values }
+    : opened
+}
+
+const refsIn = (node: unknown): string[] =>
+  [...JSON.stringify(node).matchAll(/"#\/components\/schemas\/(\w+)"/g)].map(([, name = '']) => name)
+
+/**
+ * Describes the answers of a document as open; requests stay strict. `unreferenced` names the schemas that
+ * are in answers although no route refers to them.
+ */
+export const withOpenAnswers = <D extends Document>(document: D, unreferenced: readonly string[]): D => {
+  const { schemas } = document.components
+  const answers = Object.values(document.paths).flatMap((path) =>
+    Object.values(path).map(({ responses }) => responses),
+  )
+  const used = new Set([...unreferenced, ...refsIn(answers)])
+  for (const name of used) for (const inner of refsIn(schemas[name] ?? {})) used.add(inner)
+  return {
+    ...document,
+    components: {
+      ...document.components,
+      schemas: mapValues(schemas, (schema, name) => (used.has(name) ? open(schema) : schema)),
+    },
+    paths: mapValues(document.paths, (path) =>
+      mapValues(path, (operation) => ({ ...operation, responses: open(operation.responses) })),
+    ),
+  }
+}

@@ -1,0 +1,63 @@
+import type { FastifyRequest } from 'fastify'
+import { API_LEVEL, API_LEVEL_HEADER, DroverError } from '@drover/protocol'
+import { parseToken } from '@drover/protocol/node'
+import { CLOSED_LEVELS } from '../api-levels/index.ts'
+import type { Context } from '../context.ts'
+import { readDefaultApiLevel } from '../store/api-level.ts'
+import { readApiToken } from '../store/api-tokens.ts'
+import type { Db } from '../store/db.ts'
+import type { Api } from './types.ts'
+
+const NEWEST_CLOSED = CLOSED_LEVELS.length
+
+/** A client that is newer than this coordinator gets the newest level that there is. */
+const namedLevel = (header: string | readonly string[]): number => {
+  if (typeof header === 'string' && /^[1-9]\d{0,5}$/.test(header)) return Math.min(Number(header), API_LEVEL)
+  throw new DroverError(
+    'request.invalid',
+    `the header Drover-Api-Level must be a number from 1 up, such as ${String(API_LEVEL)}`,
+  )
+}
+
+/** The ID alone decides, without the secret: public routes and refusals need the token's level too. */
+const tokenIdOf = ({ headers: { authorization = '' } }: FastifyRequest): string | null => {
+  const parsed = parseToken('api', authorization.replace(/^Bearer /, ''))
+  return parsed.ok ? parsed.token.id : null
+}
+
+const defaultLevel = async (db: Db, tokenId: string | null): Promise<number> =>
+  (tokenId === null ? null : await readApiToken(db, tokenId))?.api_level ?? readDefaultApiLevel(db)
+
+/** The drover commands before 0.2.0 begin with exactly these headers, in lower case, and send no User-Agent. */
+const isReleasedCli = ({ raw: { rawHeaders }, headers }: FastifyRequest): boolean =>
+  [0, 2, 4, 5].map((index) => rawHeaders[index]).join() === 'host,authorization,connection,close' &&
+  headers['user-agent'] === undefined
+
+/**
+ * Such a command would start a change and then fail to read the answer, without a hint at the API level. It
+ * prints errors as they are, so it gets one that has the fix.
+ */
+const refuseReleasedCli = (request: FastifyRequest, tokenId: string): never => {
+  const level = request.apiLevel
+  request.apiLevel = 1
+  throw new DroverError(
+    'request.level',
+    `this drover command is too old for API level ${String(level)}, the default here. An admin can lower it for your token (to 1 if your drover has no command "token"): drover api-level ${String(NEWEST_CLOSED)} --for-token ${tokenId}`,
+  )
+}
+
+/** Gives each request its API level: the one that it names, else its token's default, else the installation's. */
+export const useApiLevel = (app: Api, { db }: Context): void => {
+  app.decorateRequest('apiLevel', API_LEVEL)
+  app.addHook('onRequest', async (request, reply) => {
+    const named = request.headers[API_LEVEL_HEADER]
+    const tokenId = named === undefined ? tokenIdOf(request) : null
+    // The health route must answer when the database fails; other routes report that failure themselves.
+    request.apiLevel =
+      named === undefined ? await defaultLevel(db, tokenId).catch(() => NEWEST_CLOSED) : namedLevel(named)
+    reply.header(API_LEVEL_HEADER, String(request.apiLevel))
+    const isPublic = request.routeOptions.config.route?.right === 'public'
+    if (tokenId !== null && request.apiLevel > NEWEST_CLOSED && !isPublic && isReleasedCli(request))
+      refuseReleasedCli(request, tokenId)
+  })
+}

@@ -1,0 +1,100 @@
+import { type ApiRole, DroverError, mayGive, type TokenRevoked } from '@drover/protocol'
+import { commit } from '../commit.ts'
+import type { Context } from '../context.ts'
+import { endTokens } from '../loop/end-tokens.ts'
+import { type ApiTokenRow, isValidToken, type Principal, readApiTokens } from '../store/api-tokens.ts'
+import { readJoinToken, revokeJoinToken } from '../store/join-tokens.ts'
+
+const refuseHigherRole = ({ role }: Principal, needed: ApiRole, token: string): void => {
+  if (!mayGive(role, needed))
+    throw new DroverError('auth.forbidden', `your role is ${role}, so you can't remove ${token}`)
+}
+
+const unknownToken = (id: string): DroverError =>
+  new DroverError('resource.unknown', `there is no valid token ${id} that you could remove`)
+
+/** The tokens that were made from one by rotation, directly or not, without the branch of `except`. */
+const twinsOf = (all: readonly ApiTokenRow[], id: string, except?: string): readonly ApiTokenRow[] => {
+  const byOrigin = Map.groupBy(
+    all.filter((row) => row.id !== except),
+    (row) => row.rotated_from,
+  )
+  const twins = byOrigin.get(id) ?? []
+  for (const twin of twins) twins.push(...(byOrigin.get(twin.id) ?? []))
+  return twins
+}
+
+/** Whoever had `removed` could have created these. Its owner may have too, so they are only named. */
+const mayComeFrom = (removed: ApiTokenRow, row: ApiTokenRow): boolean =>
+  row.created_at >= removed.created_at &&
+  row.expires_at <= removed.expires_at &&
+  (removed.cluster === null || row.cluster === removed.cluster) &&
+  mayGive(removed.role, row.role) &&
+  (row.created_by === removed.owner || row.owner === removed.owner)
+
+/** Rotation keeps these. It finds the tokens that `removed` comes from, and twins from before 0.2.0. */
+const isAlike = (removed: ApiTokenRow, row: ApiTokenRow): boolean =>
+  (['owner', 'role', 'cluster', 'expires_at'] as const).every((column) => row[column] === removed[column])
+
+const idsOf = (rows: readonly ApiTokenRow[]): string[] => rows.map(({ id }) => id)
+
+/** One's own token, one that one has created or, as an admin, any; never one of a higher role. */
+const refuseOthers = (principal: Principal, row: ApiTokenRow): void => {
+  const isOwn = row.owner === principal.name || row.created_by === principal.name
+  if (principal.role !== 'admin' && !isOwn) throw unknownToken(row.id)
+  refuseHigherRole(principal, row.role, `a token with the role ${row.role}`)
+}
+
+/** The twins end even if the token itself has ended before: whoever stole it may have done that. */
+const revokeApiToken = async (context: Context, id: string, principal: Principal): Promise<TokenRevoked> => {
+  const all = await readApiTokens(context.db)
+  const row = all.find((one) => one.id === id)
+  if (row === undefined) throw unknownToken(id)
+  refuseOthers(principal, row)
+  const others = new Set(all.filter((one) => isValidToken(one, context.wallTime())))
+  const isOther = (one: ApiTokenRow): boolean =>
+    others.has(one) && one !== row && one.id !== principal.token?.id
+  const twins = twinsOf(all, id).filter(isOther)
+  if (row.revoked_at !== null && twins.length === 0) throw unknownToken(id)
+  await commit(
+    context,
+    endTokens([row, ...twins], { now: context.now(), why: `${principal.name} removed it` }),
+  )
+  for (const twin of twins) others.delete(twin)
+  const related = all.filter((one) => isOther(one) && (mayComeFrom(row, one) || isAlike(row, one)))
+  return {
+    revoked: id,
+    ...(twins.length === 0 ? {} : { twins: idsOf(twins) }),
+    ...(related.length === 0 ? {} : { related: idsOf(related) }),
+  }
+}
+
+/** Revokes a join token, or an API token with its twins. The caller's own token is never ended as a twin. */
+export const revokeToken = async (
+  context: Context,
+  id: string,
+  principal: Principal,
+): Promise<TokenRevoked> => {
+  const join = await readJoinToken(context.db, id)
+  if (join === null) return context.turn(() => revokeApiToken(context, id, principal))
+  const { creatorRole = 'operator' } = join
+  refuseHigherRole(principal, creatorRole, `a join token that an ${creatorRole} has created`)
+  if (!(await revokeJoinToken(context.db, id, context.wallTime()))) throw unknownToken(id)
+  context.removals.add([id])
+  return { revoked: id }
+}
+
+/**
+ * Ends the caller's own token, and its twins except the newest. That one is the caller's replacement; an
+ * earlier one may belong to whoever made the rotation necessary.
+ */
+export const endOwnToken = (context: Context, row: ApiTokenRow): Promise<void> =>
+  context.turn(async () => {
+    const all = await readApiTokens(context.db)
+    const replacement = all.find(({ rotated_from }) => rotated_from === row.id)
+    const why = `${row.owner} has replaced it, or no longer needs it`
+    await commit(
+      context,
+      endTokens([row, ...twinsOf(all, row.id, replacement?.id)], { now: context.now(), why }),
+    )
+  })

@@ -1,0 +1,12 @@
+import type { ErrorEntry } from './entry.ts'
+
+/** What can go wrong between an older client and this coordinator. */
+export const COMPATIBILITY_ERRORS = {
+  'request.level': {
+    status: 400,
+    retryable: false,
+    cause: "This drover command is older than 0.2.0, and can't read answers at the default API level.",
+    remedy:
+      'Update the drover command. Or ask an admin to lower the API level with `drover api-level`, which the drover command on the coordinator has.',
+  },
+} as const satisfies Readonly<Record<string, ErrorEntry>>

@@ -1,0 +1,48 @@
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { gunzipSync } from 'node:zlib'
+import * as z from 'zod'
+import { RELEASED } from './unpack.ts'
+
+type Operation = { readonly responses: Record<string, { content?: Record<string, { schema?: object }> }> }
+type Document = {
+  readonly paths: Record<string, Record<string, Operation>>
+  readonly components: { readonly schemas: Record<string, object> }
+}
+
+/** The openapi.json of a release, as checks. */
+export type ReleasedApi = {
+  /** The paths that it answers a GET on with JSON. */
+  readonly reads: readonly string[]
+  /** The schema of a good answer of an operation, such as `get /api/v1/hosts/{name}`. */
+  readonly answer: (operation: string) => z.ZodType
+  readonly schema: (name: string) => z.ZodType
+}
+
+const jsonOf = (operation: Operation | undefined): object | undefined =>
+  Object.entries(operation?.responses ?? {}).find(([status]) => status.startsWith('2'))?.[1].content?.[
+    'application/json'
+  ]?.schema
+
+/** Reads the one of a released commit. */
+export const readReleasedApi = (commit: string): ReleasedApi => {
+  const text = gunzipSync(readFileSync(join(RELEASED, `openapi-${commit}.json.gz`))).toString()
+  // zod compiles patterns without the flag for Unicode classes.
+  const plain = text
+    .replaceAll('#/components/schemas/', '#/$defs/')
+    .replaceAll(String.raw`\\p{L}\\p{N}`, 'A-Za-z0-9')
+    .replaceAll(String.raw`\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}`, String.raw`\\x00-\\x1f`)
+  const { paths, components } = JSON.parse(plain) as Document
+  const compile = (schema: object): z.ZodType =>
+    z.fromJSONSchema({ ...schema, $defs: components.schemas } as never)
+  return {
+    reads: Object.keys(paths).filter(
+      (path) => path.startsWith('/api/') && jsonOf(paths[path]?.['get']) !== undefined,
+    ),
+    answer: (operation) => {
+      const [method = '', path = ''] = operation.split(' ')
+      return compile(jsonOf(paths[path]?.[method]) ?? { not: {} })
+    },
+    schema: (name) => compile({ $ref: `#/$defs/${name}` }),
+  }
+}
