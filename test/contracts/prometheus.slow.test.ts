@@ -75,7 +75,8 @@ it.runIf(hasApt)(
     const alerts = async (): Promise<unknown> =>
       (await ask('ALERTS')).map(({ metric }) => String(metric['alertname'])).toSorted()
     await expect.poll(() => ask('up == 1'), { timeout: 60_000 }).toHaveLength(1)
-    await expect.poll(alerts).toEqual([])
+    // Scripted hosts upload nothing.
+    await expect.poll(alerts).toEqual(['DroverBackupOld'])
     const empty = new Map(panels.map(({ title, targets }) => [title, targets[0].expr]))
     const stillEmpty = async (): Promise<readonly string[]> => {
       for (const [title, query] of empty)
@@ -85,7 +86,9 @@ it.runIf(hasApt)(
     await stillEmpty()
     await site.pullPlug('node-2')
     // It has the only snapshot too.
-    await expect.poll(alerts).toEqual(['DroverHostsAway', 'DroverRestorePointOld', 'DroverServerLost'])
+    await expect
+      .poll(alerts)
+      .toEqual(['DroverBackupOld', 'DroverHostsAway', 'DroverRestorePointOld', 'DroverServerLost'])
     await (await site.plan(specOf('node-1', 'node-2', 'node-3').replace('80, 443', '80'))).approve()
     for (let round = 0; round < 2; round += 1) await site.coordinator.plan()
     // Scripted hosts tell nothing of these.

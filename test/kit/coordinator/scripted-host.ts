@@ -248,6 +248,7 @@ const carryOut = (host: ScriptedHost, order: Order, nodes: ScriptedNodes): void 
   const patch: Partial<HostFacts> = effect.hosts?.[host.id] ?? {}
   host.facts = { ...host.facts, ...patch, ...(isJoin(order, host) ? { etcd: 'learner' as const } : {}) }
   if (order.kind === 'etcd.promote') promote(order, nodes)
+  if (order.kind === 'node.delete') Reflect.deleteProperty(nodes, paramsOf(order).node ?? '')
   tellNode(host, nodes)
   labelNode(host, order, nodes)
   const result = order.kind === 'kubeconfig.read' ? { sealed: 'c2VhbGVk' } : {}

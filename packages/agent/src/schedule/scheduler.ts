@@ -13,6 +13,7 @@ import type { HostWriter } from '../host/host.ts'
 import { readClaim } from '../host/read/k3s-marks.ts'
 import { readAllSnapshots } from '../host/read/snapshots.ts'
 import { readFired, writeFired } from './fired-file.ts'
+import { markDamagedSnapshots } from './mark-damaged.ts'
 import { createRetries, type Retries } from './retries.ts'
 import { readSchedules, SCHEDULES, type ScheduleFile } from './schedule-file.ts'
 import { tidyFiring } from './tidy-firing.ts'
@@ -109,6 +110,9 @@ export const createScheduler = (options: SchedulerOptions): Scheduler => {
     const firing = readFiringId(report.order)
     if (firing?.what === 'sched' && report.state === 'failed') retries.failed()
     look()
+    markDamagedSnapshots(options.host, report).catch((error: unknown) =>
+      options.onTrouble(`couldn't check the snapshots: ${String(error)}`),
+    )
     if (report.state === 'done')
       removeOld(options, firing).catch((error: unknown) =>
         options.onTrouble(`couldn't remove old snapshots: ${String(error)}`),

@@ -47,7 +47,9 @@ describe('snapshot.delete', () => {
     const root = await fresh('snapshot.delete')
     damage(`${root}${AT}/first/state.db`)
     expect(await carryOut({ root, order: order() })).toMatchObject({ type: 'FAILED', code: 'snapshot.last' })
-    expect(await carryOut({ root, order: order({ name: 'first' }) })).toMatchObject({ type: 'DONE' })
+    const again = await fresh('snapshot.delete')
+    damage(`${again}${AT}/first/state.db`)
+    expect(await carryOut({ root: again, order: order({ name: 'first' }) })).toMatchObject({ type: 'DONE' })
   })
 
   it('leaves those of another cluster alone', async () => {

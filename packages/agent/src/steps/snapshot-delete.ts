@@ -1,14 +1,11 @@
 import { DroverError, type Snapshot } from '@drover/protocol'
 import { goodOnes } from '../core/snapshots/meta.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { readAllSnapshots, readSnapshot, snapshotFile, snapshotFolder } from '../host/read/snapshots.ts'
+import { isIntact, readAllSnapshots, readSnapshot, snapshotFolder } from '../host/read/snapshots.ts'
 import { removeSnapshot } from './pieces/remove-snapshot.ts'
 import { blocked, type Check, type StepContext, type StepModule } from './step.ts'
 
 type Context = StepContext<'snapshot.delete'>
-
-const isIntact = async (host: HostReader, snapshot: Snapshot): Promise<boolean> =>
-  (await host.files.sha256(snapshotFile(snapshot))) === snapshot.sha256
 
 /** True where this snapshot is good, and no other good one of its cluster has the right checksum. */
 const isLastGood = async (host: HostReader, snapshot: Snapshot): Promise<boolean> => {

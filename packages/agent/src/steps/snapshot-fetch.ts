@@ -5,9 +5,10 @@ import { MIB, tooLittleSpace } from '../core/space.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { AT, readClaim } from '../host/read/k3s-marks.ts'
 import {
+  damageMark,
+  isIntact,
   metaFile,
   readCompleteSnapshot,
-  readSnapshot,
   snapshotFile,
   snapshotFolder,
   presentPrint,
@@ -20,8 +21,8 @@ type Context = StepContext<'snapshot.fetch'>
 const RESERVE = 64 * MIB
 
 const isThere = async (host: HostReader, { params: { snapshot } }: Context): Promise<boolean> =>
-  (await readSnapshot(host, snapshot.name))?.sha256 === snapshot.sha256 &&
-  (await host.files.sha256(snapshotFile(snapshot))) === snapshot.sha256
+  (await readCompleteSnapshot(host, snapshot.name))?.sha256 === snapshot.sha256 &&
+  (await isIntact(host, snapshot))
 
 /** What forbids the host to take it: it could not be restored here. */
 const against = async (host: HostReader, { params: { snapshot } }: Context): Promise<Blocked | null> => {
@@ -65,6 +66,7 @@ const apply = async (host: HostWriter, context: Context): Promise<null> => {
   } = context
   const file = snapshotFile(snapshot)
   await host.files.remove(metaFile(snapshot.name))
+  await host.files.remove(damageMark(snapshot.name))
   await host.files.makeFolder(AT.snapshots, 0o700)
   await host.files.makeFolder(snapshotFolder(snapshot.name), 0o700)
   say('downloading the copy')

@@ -205,6 +205,24 @@ describe('a damaged backup', () => {
   })
 })
 
+it("a restore that finds the server's snapshot damaged fetches the backup when it is retried", async () => {
+  await backUp('a')
+  server().script = ({ kind }) => (kind === 'k3s.restore' ? { code: 'snapshot.damaged' } : null)
+  const run = await world.approve(await restoreLatest())
+  await world.until('asking')
+  server().script = () => null
+  forget(server(), 'a')
+  await pass(1)
+  await api(`POST /api/v1/runs/${String(run.json['id'])}/retry`, {})
+  await world.until('done')
+  const kinds = server().ledger.map(({ kind }) => kind)
+  expect(kinds.slice(kinds.indexOf('k3s.restore')).slice(0, 3)).toEqual([
+    'k3s.restore',
+    'snapshot.fetch',
+    'k3s.restore',
+  ])
+})
+
 it('a download is logged as a download', async () => {
   await backUp('a')
   const headers = { host: '10.0.0.1:8443', authorization: `Bearer ${world.admin}` }

@@ -9,7 +9,7 @@ import {
 } from '@drover/protocol'
 import { copyHead } from '@drover/protocol/node'
 import type { Context } from '../context.ts'
-import { copyKey } from '../store/copies.ts'
+import { backupOf } from '../world/backups.ts'
 import { takeCopy } from './take-copy.ts'
 
 /** The size of a snapshot's encrypted copy, in bytes. */
@@ -17,10 +17,7 @@ export const totalOf = (snapshot: Snapshot): number =>
   copyLayout(copyHead(snapshot).length, snapshot.bytes).total
 
 /** Whether the whole copy of this very snapshot is here, and not known to be damaged. */
-export const isWhole = ({ world }: Context, { cluster, name, sha256 }: Snapshot): boolean => {
-  const copy = world.copies.get(copyKey(cluster, name))
-  return copy?.snapshot.sha256 === sha256 && copy.damage === undefined
-}
+export const isWhole = ({ world }: Context, snapshot: Snapshot): boolean => backupOf(world, snapshot) !== null
 
 /** How much of a copy is here; throws copy.space where what is missing does not fit. */
 export const standingOf = async (context: Context, snapshot: Snapshot): Promise<CopyStanding> => {

@@ -60,7 +60,7 @@ describe.each([
     expect(planned.text).toContain('finding.restore-onto')
     expect(await world.approve(planned)).toMatchObject({ status: 201 })
     await world.until('done')
-    expect(told('node-9').filter((kind) => !kind.startsWith('schedule'))).toEqual([
+    expect(told('node-9').filter((kind) => !kind.startsWith('schedule') && kind !== 'node.delete')).toEqual([
       'binary.install',
       'k3s.config',
       'snapshot.fetch',
@@ -68,6 +68,7 @@ describe.each([
       'k3s.start',
       'snapshot.take',
     ])
+    expect(Object.keys(world.site.nodes).toSorted()).toEqual(['node-2', 'node-9'])
     expect(told('node-2').slice(-2)).toEqual(['k3s.config', 'k3s.start'])
     const cluster = world.coordinator.context.world.clusters.get('home')
     expect(cluster?.spec.servers.names).toEqual(['node-9'])

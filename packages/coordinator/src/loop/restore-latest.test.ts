@@ -100,11 +100,10 @@ it('a restore deletes the Nodes of former members, removed ones too, and no Node
   for (const [index, name] of ['left', 'removed'].entries())
     await enrolHost(coordinator, makeScriptedHost({ name, ip: `10.0.0.2${String(index)}` }))
   expect((await api('DELETE /api/v1/hosts/removed')).status).toBe(200)
-  site.hosts[0].script = ({ kind, params }) => {
+  site.hosts[0].script = ({ kind }) => {
     if (kind === 'k3s.restore')
       for (const name of ['left', 'removed', 'by-hand'])
         site.nodes[name] = { ready: true, cordoned: false, version: '', ip: '' }
-    if (kind === 'node.delete') Reflect.deleteProperty(site.nodes, (params as { node: string }).node)
     return null
   }
   await world.approve(await restore({}))

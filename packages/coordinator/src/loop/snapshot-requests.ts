@@ -5,6 +5,7 @@ import type { HeldSnapshot } from '../core/copies/choose-copies.ts'
 import { finding } from '../core/planner/findings/finding.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { RequestRow } from '../store/requests.ts'
+import { backupOf } from '../world/backups.ts'
 import { snapshotsOn } from '../world/told-snapshots.ts'
 import { hostByName } from '../world/world.ts'
 import { requireQuiet } from './await-orders.ts'
@@ -67,7 +68,8 @@ export const askRestore = async (
     refuseActive(context, cluster)
     if (about.onto !== undefined) return restoreOnto(context, cluster, { ...about, onto: about.onto })
     const chosen = await chooseSnapshot(context, cluster, { name: about.snapshot })
-    const { snapshot, fetch, seed } = chosen
+    const { snapshot, seed } = chosen
+    const fetch = chosen.fetch ?? backupOf(context.world, snapshot)
     const without = (about.without ?? []).map((name) => awayIn(context, cluster, name)).toSorted()
     const params = {
       snapshot: snapshot.name,

@@ -1,6 +1,8 @@
 import type { EtcdShown, HostCertificates, HostId } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
+import type { KnownCopy } from '../core/copies/choose-copies.ts'
 import type { ClusterRow } from '../store/clusters.ts'
+import { copyKey } from '../store/copies.ts'
 import type { HostRow } from '../store/hosts.ts'
 import type { RunRow } from '../store/runs.ts'
 import { emptyWorld, type World } from '../world/world.ts'
@@ -12,7 +14,7 @@ const [ONE, TWO] = ['h-aaaaaaaaaaaaaaaa', 'h-bbbbbbbbbbbbbbbb'] as [HostId, Host
 
 type Given = {
   readonly snapshots?: false
-  /** Good snapshots of the server, in hours before noon. */
+  /** Good snapshots of the server, each with a backup, in hours before noon. */
   readonly taken?: readonly number[]
   /** Days that certificates have left, by host, and the CA. */
   readonly left?: Readonly<Record<HostId, number>>
@@ -42,7 +44,9 @@ const worldOf = (
   world.clusters.set('home', cluster)
   if (run !== undefined) world.runs.set('home', run as RunRow)
   const good = { cluster: 'home', opens: true, grade: 'consistent' }
-  const snapshots = taken.map((hours) => ({ ...good, at: NOON - hours * HOUR }))
+  const snapshots = taken.map((hours) => ({ ...good, name: `of-${String(hours)}`, at: NOON - hours * HOUR }))
+  for (const snapshot of snapshots)
+    world.copies.set(copyKey('home', snapshot.name), { snapshot, since: NOON } as unknown as KnownCopy)
   for (const [id, name] of [
     [ONE, 'one'],
     [TWO, 'two'],

@@ -20,10 +20,17 @@ export const currentCopy = (
   return copy?.snapshot.sha256 === snapshot.sha256 && copy.since === since ? copy : undefined
 }
 
+/** The intact backup of exactly this snapshot, which a restore falls back to; null where there is none. */
+export const backupOf = ({ copies }: WithCopies, { cluster, name, sha256 }: Snapshot): Snapshot | null => {
+  const copy = copies.get(copyKey(cluster, name))
+  return copy?.snapshot.sha256 === sha256 && copy.damage === undefined ? copy.snapshot : null
+}
+
 /** True where the date of a snapshot can't be right: it is after now, or after the arrival of its copy. */
 export const hasWrongDate = ({ copies }: WithCopies, snapshot: Snapshot, now: Time): boolean => {
   const copy = copies.get(copyKey(snapshot.cluster, snapshot.name))
-  return isMisdated(snapshot, copy?.snapshot.sha256 === snapshot.sha256 ? Math.min(copy.since, now) : now)
+  const isCopied = copy !== undefined && copy.snapshot.sha256 === snapshot.sha256
+  return isMisdated(snapshot, isCopied ? Math.min(copy.since, now) : now)
 }
 
 /** When the newest backup of a cluster was taken that is intact and has a credible date; null: it has none. */

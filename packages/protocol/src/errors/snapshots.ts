@@ -39,7 +39,8 @@ export const SNAPSHOT_ERRORS = {
     retryable: false,
     cause:
       "The datastore or the snapshot is damaged: it fails the check of SQLite or etcd, or isn't the file that was taken.",
-    remedy: 'Restore another snapshot; if the datastore itself is damaged, the newest good one.',
+    remedy:
+      'In a restore, run `drover retry`: it fetches the backup if the coordinator has one. Otherwise run `drover restore CLUSTER --latest`, which takes the newest good snapshot.',
   },
   'snapshot.datastore': {
     status: 409,

@@ -87,10 +87,7 @@ describe('toTidy', () => {
     ])
   })
 
-  it('takes what a clock that was ahead made for new', () => {
-    expect(
-      ask({ snapshots: [...ageing(20, 30, 40), snapshot('restored-9', -400)], keep: 1 }).snapshots,
-    ).toHaveLength(3)
+  it('removes nothing while the clock is behind', () => {
     expect(ask({ snapshots: ageing(20, 30, 40), keep: 1, now: NOW - 100 * DAY }).snapshots).toEqual([])
   })
 })

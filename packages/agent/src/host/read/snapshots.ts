@@ -32,6 +32,9 @@ export const snapshotBytes = async (host: HostReader, name: string): Promise<num
 /** What is known of it; written last. */
 export const metaFile = (name: string): AbsolutePath => below(snapshotFolder(name), 'meta.json')
 
+/** An empty file that marks a snapshot whose data was found to have the wrong checksum. */
+export const damageMark = (name: string): AbsolutePath => below(snapshotFolder(name), 'damaged')
+
 /** Names of all folders of snapshots, whole or not. */
 export const snapshotNames = async (host: HostReader): Promise<readonly string[]> =>
   ((await host.files.list(AT.snapshots)) ?? []).filter((name) => SnapshotNameSchema.safeParse(name).success)
@@ -55,11 +58,19 @@ export const readSnapshot = async (host: HostReader, name: string): Promise<Snap
   return snapshot?.name === name ? snapshot : null
 }
 
-/** True where the data file exists and has the recorded size. Its checksum takes too long for every report. */
+/**
+ * True where the data file has the recorded size and no known damage. A checksum for every report is too
+ * slow.
+ */
 const hasData = async (host: HostReader, snapshot: Snapshot): Promise<boolean> =>
-  (await host.files.stat(snapshotFile(snapshot)))?.bytes === snapshot.bytes
+  (await host.files.stat(snapshotFile(snapshot)))?.bytes === snapshot.bytes &&
+  !(await host.files.has(damageMark(snapshot.name)))
 
-/** Like {@link readSnapshot}, but also null where the data file is missing or has another size. */
+/** Reads the whole data file and compares its checksum. */
+export const isIntact = async (host: HostReader, snapshot: Snapshot): Promise<boolean> =>
+  (await host.files.sha256(snapshotFile(snapshot))) === snapshot.sha256
+
+/** Like {@link readSnapshot}, but also null where the data file is missing or damaged. */
 export const readCompleteSnapshot = async (host: HostReader, name: string): Promise<Snapshot | null> => {
   const snapshot = await readSnapshot(host, name)
   return snapshot !== null && (await hasData(host, snapshot)) ? snapshot : null

@@ -1,0 +1,32 @@
+import { statSync, writeFileSync } from 'node:fs'
+import { carryOut } from '@drover/test/contracts/step/carry-out.ts'
+import { createModels } from '@drover/test/contracts/step/models.ts'
+import { hostOf, orderOf } from '@drover/test/contracts/step/step-case.ts'
+import { expect, it, onTestFinished, vi } from 'vitest'
+import { readSnapshots } from '../host/read/snapshots.ts'
+import { createScheduler } from './scheduler.ts'
+
+const fresh = createModels()
+
+it('a corrupted snapshot is no longer reported once a step has run into it, until it is fetched again', async () => {
+  const root = await fresh('snapshot.delete')
+  const host = hostOf(root)
+  const names = async (): Promise<string[]> => (await readSnapshots(host)).map(({ name }) => name).toSorted()
+  const file = `${root}/var/lib/drover/snapshots/older/state.db`
+  writeFileSync(file, Buffer.alloc(statSync(file).size))
+  const scheduler = createScheduler({
+    host,
+    now: Date.now,
+    onTrouble: vi.fn(),
+    ask: vi.fn(),
+    fire: vi.fn(),
+    tried: () => null,
+  })
+  onTestFinished(scheduler.stop)
+  const order = orderOf('snapshot.fetch')
+  const failure = { code: 'snapshot.damaged', message: '', evidence: '', undone: 'undone' } as const
+  scheduler.ended({ order: order.id, attempt: 1, state: 'failed', elapsedMs: 1, ...failure })
+  await expect.poll(names).toEqual(['first'])
+  expect(await carryOut({ root, order })).toMatchObject({ type: 'DONE' })
+  expect(await names()).toEqual(['first', 'older'])
+})
