@@ -3,7 +3,7 @@ import { parentPort } from 'node:worker_threads'
 import { chartBodies } from '../core/planner/addons/chart.ts'
 import { wantedManifests } from '../core/planner/addons/index.ts'
 import type { Approved } from '../core/planner/addons/part.ts'
-import { manifestSummaries, type ManifestSummary } from '../core/spec/manifest-summary.ts'
+import { checkedManifest, type ManifestSummary } from '../core/spec/manifest-summary.ts'
 import { type ParsedSpec, parseSpec } from '../core/spec/parse-spec.ts'
 
 /**
@@ -22,7 +22,7 @@ const JOBS: SpecJobs = {
   parse: (input) => {
     const parsed = parseSpec(...input)
     const manifests = (parsed.spec?.addons ?? []).flatMap(({ manifest }) => manifest ?? [])
-    return { parsed, summaries: manifests.map((text) => [text, manifestSummaries.get(text)]) }
+    return { parsed, summaries: manifests.map((text) => [text, checkedManifest(text)]) }
   },
   render: (input) => {
     wantedManifests(input)

@@ -4,7 +4,7 @@ import { faultsOf, GOOD } from '@drover/test/kit/builders/spec-faults.ts'
 import { describe, expect, it } from 'vitest'
 import { parse } from 'yaml'
 import { readObjects } from './manifest-objects.ts'
-import { approvedManifest, manifestSummaries } from './manifest-summary.ts'
+import { approvedManifest, checkedManifest } from './manifest-summary.ts'
 import { parseSpec } from './parse-spec.ts'
 import { createTextCache } from './text-cache.ts'
 
@@ -44,6 +44,12 @@ describe('a manifest', () => {
     ['a: 1\nb=2', 'line 5: a key ends with a colon: type b: 2'],
     ['a:\n\tb: 1', 'line 5: this line is indented with a tab: use spaces'],
     ['a: *.example.com', 'line 4: no anchor above has this name: a value that starts with * needs quotes'],
+    [
+      'a:\u00A01\nb: 2',
+      'line 4: this line has a no-break space, as text from web pages does: type a plain space',
+    ],
+    ['```\n', 'line 4: this line is the fence of a Markdown code block: delete it'],
+    ['a: 1\rb: 2\rb: 3', 'line 6: this key is used twice'],
     ['a: &x [*x]', 'line 1: is nested too deeply'],
     [`a: ${nested(200)}`, 'line 4: is nested too deeply'],
     ['...\nb: 1', 'line 1: separate documents with a line of three dashes'],
@@ -53,7 +59,7 @@ describe('a manifest', () => {
 
   it('that an earlier release approved keeps its file, although the check refuses it', () => {
     const text = `${HEAD}a: ${nested(200)}\n`
-    expect(manifestSummaries.get(text).fault).toMatch('nested too deeply')
+    expect(checkedManifest(text).fault).toMatch('nested too deeply')
     expect(approvedManifest(text).files.map((file) => file.text.endsWith(text))).toEqual([true])
   })
 
@@ -64,6 +70,11 @@ describe('a manifest', () => {
     )
     const [file] = approvedManifest(pods.join('\n---\n')).files
     expect(readManifest(file?.text ?? '')?.pods).toHaveLength(256)
+  })
+
+  it('that is empty is refused with the reason', () => {
+    const { faults } = parseSpec(`${GOOD}addons: [{ name: a, manifest: a.yaml }]`, null, { 'a.yaml': '' })
+    expect(faults.map(({ reason }) => reason)).toEqual(['is empty'])
   })
 
   it('counts once for each add-on that names its file', () => {
@@ -94,8 +105,8 @@ describe('add-on values', () => {
 
 it('a text cache computes each text once, and drops the least recently used', () => {
   const computed: string[] = []
-  const cache = createTextCache((text) => computed.push(text), 4)
-  for (const text of ['aa', 'bb', 'aa', 'cc', 'aa', 'bb']) cache.get(text)
+  const cache = createTextCache<number>(4)
+  for (const text of ['aa', 'bb', 'aa', 'cc', 'aa', 'bb']) cache.get(text, () => computed.push(text))
   expect(computed).toEqual(['aa', 'bb', 'cc', 'bb'])
   expect([cache.takeAll().map(([text]) => text), cache.takeAll()]).toEqual([['aa', 'bb'], []])
 })

@@ -52,7 +52,7 @@ const objectsIn = (value: Fields, text: string): readonly KubeObject[] => {
     : [objectIn(value, text)]
 }
 
-const lineBreaksIn = (text: string): number => text.split('\n').length - 1
+const lineBreaksIn = (text: string): number => text.split(/\r\n?|\n/).length - 1
 
 const readOne = (text: string, parse: DocumentParser): Found => {
   const parsed = parse(text)

@@ -48,18 +48,20 @@ const summarize = (read: ReadObjects): ManifestSummary => {
 const CACHE_SIZE = 8_388_608
 
 /** The summary of each manifest, by its text. Checking, planning and approving all ask for the same one. */
-export const manifestSummaries: TextCache<ManifestSummary> = createTextCache(
-  (text) => summarize(readObjects(text)),
-  CACHE_SIZE,
-)
+export const manifestSummaries: TextCache<ManifestSummary> = createTextCache(CACHE_SIZE)
+const lenientSummaries = createTextCache<ManifestSummary>(CACHE_SIZE)
 
-const lenientSummaries = createTextCache((text) => summarize(readObjects(text, parseLeniently)), CACHE_SIZE)
+/** Checks a manifest, unless the cache has the result. */
+export const checkedManifest = (text: string): ManifestSummary =>
+  manifestSummaries.get(text, () => summarize(readObjects(text)))
 
 /**
  * The summary of a manifest that has passed the check of any release. One that today's check refuses keeps
  * its objects, because k3s would delete whatever is missing from the files.
  */
 export const approvedManifest = (text: string): ManifestSummary => {
-  const summary = manifestSummaries.get(text)
-  return summary.fault === null ? summary : lenientSummaries.get(text)
+  const summary = checkedManifest(text)
+  return summary.fault === null
+    ? summary
+    : lenientSummaries.get(text, () => summarize(readObjects(text, parseLeniently)))
 }

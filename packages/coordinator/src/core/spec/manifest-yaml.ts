@@ -55,6 +55,21 @@ const REASONS: readonly (readonly [string, string])[] = [
   ['null byte', 'there is a control character: remove it'],
 ]
 
+/**
+ * What comes along when text is copied. A manifest isn't corrected as a spec is, because it is applied as
+ * written.
+ */
+const PASTED: readonly (readonly [RegExp, string])[] = [
+  [/^```/m, 'this line is the fence of a Markdown code block: delete it'],
+  [
+    /^ *(?:-|(?:- )?[\w./-]+:)?\u00A0/m,
+    'this line has a no-break space, as text from web pages does: type a plain space',
+  ],
+]
+
+const pastedIn = (text: string): Pick<Oddity, 'at' | 'reason'> | undefined =>
+  PASTED.map(([pattern, reason]) => ({ at: text.search(pattern), reason })).find(({ at }) => at >= 0)
+
 class LimitError extends Error {
   readonly at: number
   constructor(reason: string, at: number) {
@@ -72,7 +87,7 @@ const errorOf = (text: string, error: unknown): ParsedDocument => {
   // A line without a colon is only noticed at the colon of the next one.
   const isLate = reason.includes('multiline key') && at === mark?.position
   const from = isLate ? text.slice(0, text.lastIndexOf('\n', at)).trimEnd().length : at
-  return { error: syntaxOddity(text, { code: '', pos: [from, from] }) }
+  return { error: pastedIn(text) ?? syntaxOddity(text, { code: '', pos: [from, from] }) }
 }
 
 /** Returns a function that adds up what aliases stand for, and throws as soon as that is too much. */

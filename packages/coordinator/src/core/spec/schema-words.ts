@@ -76,6 +76,7 @@ const KINDS: Readonly<Record<string, string>> = {
 const bound = (issue: Issue): string | null => {
   if (issue.code === 'too_small') {
     const least = String(issue.minimum)
+    if (issue.origin === 'string' && least === '1') return 'is empty'
     return issue.origin === 'number' || issue.origin === 'int'
       ? `must be ${least} or more`
       : `must have at least ${least}`

@@ -1,13 +1,13 @@
 /** The results of a pure function of a text. `set` adds one that another thread has computed. */
 export type TextCache<T> = {
-  readonly get: (text: string) => T
+  readonly get: (text: string, compute: () => T) => T
   readonly set: (text: string, value: T) => void
   /** Removes and returns all entries. */
   readonly takeAll: () => readonly (readonly [string, T])[]
 }
 
-/** Caches `compute` for the most recently used texts, up to `maxLength` characters of them in all. */
-export const createTextCache = <T>(compute: (text: string) => T, maxLength: number): TextCache<T> => {
+/** Keeps the results for the most recently used texts, up to `maxLength` characters of them in all. */
+export const createTextCache = <T>(maxLength: number): TextCache<T> => {
   const values = new Map<string, T>()
   let length = 0
   const remove = (text: string): void => {
@@ -22,8 +22,8 @@ export const createTextCache = <T>(compute: (text: string) => T, maxLength: numb
       remove(oldest)
     }
   }
-  const get = (text: string): T => {
-    const value = values.get(text) ?? compute(text)
+  const get = (text: string, compute: () => T): T => {
+    const value = values.get(text) ?? compute()
     set(text, value)
     return value
   }

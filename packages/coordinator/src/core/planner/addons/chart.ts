@@ -40,18 +40,18 @@ const sourceOf = (addon: AddonSpec, { repo, chart, version: usual }: Chart): Val
 export const textOf = (...objects: readonly object[]): string =>
   objects.map((object) => stringify(object, { lineWidth: 0 })).join('---\n')
 
-const helmChart = (json: string): string => {
-  const { name, spec, values } = JSON.parse(json) as { name: string; spec: Values; values: Values }
-  return textOf({
-    apiVersion: 'helm.cattle.io/v1',
-    kind: 'HelmChart',
-    metadata: { name, namespace: 'kube-system' },
-    spec: { ...spec, valuesContent: stringify(values, { lineWidth: 0 }) },
-  })
-}
+/** The YAML of each HelmChart, by the JSON of what it is made from: writing thousands of values is slow. */
+export const chartBodies: TextCache<string> = createTextCache(2_097_152)
 
-/** The YAML of each HelmChart, by the JSON that it is made from: writing thousands of values is slow. */
-export const chartBodies: TextCache<string> = createTextCache(helmChart, 2_097_152)
+const helmChart = (name: string, spec: Values, values: Values): string =>
+  chartBodies.get(JSON.stringify([name, spec, values]), () =>
+    textOf({
+      apiVersion: 'helm.cattle.io/v1',
+      kind: 'HelmChart',
+      metadata: { name, namespace: 'kube-system' },
+      spec: { ...spec, valuesContent: stringify(values, { lineWidth: 0 }) },
+    }),
+  )
 
 /**
  * A chart that k3s installs. By default k3s uninstalls one whose upgrade fails, with all its data, and tries
@@ -60,18 +60,16 @@ export const chartBodies: TextCache<string> = createTextCache(helmChart, 2_097_1
 export const chartPart = (addon: AddonSpec, about: Chart, values: Values = {}): Part => ({
   name: addon.name,
   chart: cachedChart(addon),
-  body: chartBodies.get(
-    JSON.stringify({
-      name: addonName(addon.name),
-      spec: {
-        ...sourceOf(addon, about),
-        targetNamespace: about.space,
-        createNamespace: true,
-        failurePolicy: 'abort',
-        backOffLimit: 5,
-      },
-      values: merged(merged(about.values, values), sorted(addon.values ?? {})),
-    }),
+  body: helmChart(
+    addonName(addon.name),
+    {
+      ...sourceOf(addon, about),
+      targetNamespace: about.space,
+      createNamespace: true,
+      failurePolicy: 'abort',
+      backOffLimit: 5,
+    },
+    merged(merged(about.values, values), sorted(addon.values ?? {})),
   ),
   watch: { charts: [`kube-system/${addonName(addon.name)}`], pods: [`${about.space}/`] },
 })

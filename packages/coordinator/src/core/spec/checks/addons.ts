@@ -1,7 +1,7 @@
 import { type AddonSpec, type ClusterSpec, MAX_SPEC_REQUEST } from '@drover/protocol'
 import type { Wrong } from '../fault.ts'
 import { KNOWN_ADDONS, knownAddon } from '../known-addons.ts'
-import { manifestSummaries } from '../manifest-summary.ts'
+import { checkedManifest } from '../manifest-summary.ts'
 import { poolOf } from '../pool.ts'
 
 const FILE_NAME = /^\S+\.(?:ya?ml|json)$/i
@@ -9,7 +9,7 @@ const FILE_NAME = /^\S+\.(?:ya?ml|json)$/i
 const wrongManifest = (text: string): string | null => {
   if (FILE_NAME.test(text))
     return "names a file whose content isn't here: plan or apply the spec with drover, which brings it along"
-  return manifestSummaries.get(text).fault
+  return checkedManifest(text).fault
 }
 
 type Field = keyof AddonSpec
