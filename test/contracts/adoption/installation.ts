@@ -77,14 +77,15 @@ const commandWords = (random: Random, { name, kind }: Setting, value: string): r
 const placeValue = (random: Random, sources: Sources, setting: Setting): void => {
   const { name, values, variable, kind } = setting
   const [value = ''] = values
-  const overridden = kind === 'switch' ? String(value !== 'true') : 'overridden'
+  const [written, overridden] =
+    kind === 'switch' ? [value === 'true', String(value !== 'true')] : [value, 'overridden']
   const place = pick(random, ['command', 'main', 'dropIn', variable === undefined ? 'main' : 'env'] as const)
   if (variable !== undefined) sources.env[variable] = place === 'env' ? value : overridden
   if (place === 'env') return
   if (place !== 'main' && random() < 0.5)
     [sources.main[name], sources.merged[name]] = [overridden, [overridden]]
   if (place === 'command') return void sources.command.push(...commandWords(random, setting, value))
-  sources[place][name] = kind === 'switch' ? value === 'true' : value
+  sources[place][name] = written
   sources.merged[name] = [value]
 }
 
@@ -93,7 +94,9 @@ const placeList = (random: Random, sources: Sources, setting: Setting): void => 
   const { name, kind, values } = setting
   const dashed = values.map((value) => (kind === 'args' && random() < 0.5 ? `--${value}` : value))
   const written = kind === 'commas' && random() < 0.5 ? [values.join()] : dashed
-  const [first = 0, second = 0] = [random(), random()].map((at) => Math.round(at * written.length)).toSorted()
+  const [first = 0, second = 0] = [random(), random()]
+    .map((at) => Math.round(at * written.length))
+    .toSorted((a, b) => a - b)
   if (first > 0) sources.main[name] = written.slice(0, first)
   if (second > first) sources.dropIn[`${name}+`] = written.slice(first, second)
   sources.merged[name] = written.slice(0, second)

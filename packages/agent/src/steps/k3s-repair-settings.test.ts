@@ -56,7 +56,7 @@ it.each<[string, string, Readonly<Record<string, string>>, string]>([
     'kubelet-arg: [x=1, v=4]\nv: 2\n',
   ],
   ['with-node-id', 'log: "/a"\nwith-node-id: "true"\n', {}, 'log: "/a"\n'],
-])('repairs %s', async (_what, adopted, originals, repaired) => {
+])('repairs %s', async (...[, adopted, originals, repaired]) => {
   const root = await hostWith(adopted, originals)
   const { repairable = [] } = (await readConfig(createFakeHost({ root }))) ?? {}
   expect(await carryOut({ root, order: order(repairable) })).toMatchObject({ type: 'DONE' })
@@ -69,6 +69,13 @@ it('reports damage that before-drover cannot repair', async () => {
   const config = await readConfig(createFakeHost({ root }))
   expect(config).toMatchObject({ damaged: ['kubelet-arg', 'node-ip'] })
   expect(config).not.toHaveProperty('repairable')
+})
+
+it('reads the facts of a host that has a folder where a drop-in could be', async () => {
+  const root = await fresh(KIND)
+  mkdirSync(`${root}/etc/systemd/system/k3s.service.d/old.conf`, { recursive: true })
+  mkdirSync(`${root}${K3S.dropIns}/70-old.yaml`)
+  expect(await readConfig(createFakeHost({ root }))).toMatchObject({ overridden: {} })
 })
 
 it('changes no key that the plan did not name', async () => {

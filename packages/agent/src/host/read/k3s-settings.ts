@@ -15,7 +15,9 @@ export const fileSourceOf = ({ files }: Pick<HostReader, 'files'>): FileSource =
   return {
     text: async (path) => {
       const real = await resolve(path)
-      return (real === null ? null : await files.text(real)) ?? ''
+      // A masked drop-in is a link to /dev/null, and k3s skips folders.
+      if (real === null || (await files.stat(real))?.kind !== 'file') return ''
+      return (await files.text(real)) ?? ''
     },
     list: async (folder) => {
       const real = await resolve(folder)

@@ -127,3 +127,21 @@ describe('the spec of what runs', () => {
     })
   })
 })
+
+describe('settings that have a field of their own in the spec', () => {
+  it("carries over the schedule and retention of k3s's snapshots", () => {
+    const flags = { 'etcd-snapshot-schedule-cron': '0 * * * *', 'etcd-snapshot-retention': '48' }
+    const { spec } = parseSpec(written([host('one', 11), host('two', 12, { flags })]))
+    expect(spec?.snapshots).toEqual({ schedule: '0 * * * *', timeZone: 'UTC', keep: 48 })
+  })
+
+  it('leaves out certificate names that a spec refuses', () => {
+    const flags = { 'tls-san': 'localhost,127.0.0.1,k3s.example.org' }
+    expect(parseSpec(written([host('one', 11, { flags })])).spec?.tlsSans).toEqual(['k3s.example.org'])
+  })
+
+  it("names k3s's default ranges on an IPv6 cluster", () => {
+    const { spec } = parseSpec(written([{ ...host('one', 11, { ip: 'fd0a::11' }), network: 'fd0a::11/64' }]))
+    expect(spec?.network).toMatchObject({ pods: 'fd00:42::/56', services: 'fd00:43::/112' })
+  })
+})
