@@ -54,7 +54,9 @@ export const canonical = (flag: string, values: readonly string[]): readonly str
       .toSorted(([a], [b]) => (a < b ? -1 : 1))
       .flatMap(([, args]) => args)
   if (!UNORDERED.includes(flag)) return values
-  const spelled = flag === 'node-taint' ? values.map((taint) => taint.replace(/^([^=:]+):/, '$1=:')) : values
+  // `key` is `key=` as a label, and `key:Effect` is `key=:Effect` as a taint.
+  const isMark = flag === 'node-label' || flag === 'node-taint'
+  const spelled = isMark ? values.map((mark) => mark.replace(/^([^=:]+)(?=:|$)/, '$1=')) : values
   return [...new Set(spelled)].toSorted()
 }
 

@@ -124,6 +124,10 @@ describe('what runs, held against the spec', () => {
     expect(compare({ 'with-node-id': ['true'], 'node-name': ['o'] })).toEqual(SAME)
   })
 
+  it('takes a label without a value for one with an empty value', () => {
+    expect(compare({ 'node-label': ['edge'] }, { 'node-label': ['edge='] })).toEqual(SAME)
+  })
+
   it('keeps a switch that is on by default and was turned off', () => {
     expect(compare({ 'tls-san-security': ['false'] }).kept).toEqual({ 'tls-san-security': 'false' })
   })

@@ -5,6 +5,7 @@ it.each([
   ['0 * * * *', '48', { schedule: '0 * * * *', keep: 48 }, []],
   ['@every 2h', '5', { schedule: '0 */2 * * *', keep: 5 }, []],
   ['CRON_TZ=Asia/Tokyo @daily', '5', { schedule: '0 0 * * *', timeZone: 'Asia/Tokyo', keep: 5 }, []],
+  ['15 3 ? * MON-fri', '5', { schedule: '15 3 * * 1-5', keep: 5 }, []],
   ['@every 90m', '5', { keep: 5 }, ['etcd-snapshot-schedule-cron=@every 90m']],
   ['@hourly', '168', { schedule: '0 * * * *', keep: 64 }, ['etcd-snapshot-retention=168']],
   ['@hourly', '0', { schedule: '0 * * * *', keep: 64 }, ['etcd-snapshot-retention=0']],

@@ -22,9 +22,18 @@ export type SnapshotFields = {
   readonly keep?: number
 }
 
+const WEEKDAYS = 'sun mon tue wed thu fri sat'.split(' ')
+
+/** k3s also accepts names of weekdays, and `?` for `*`. */
+const withNumbers = (cron: string): string =>
+  cron.replaceAll('?', '*').replaceAll(/[a-z]+/gi, (name) => {
+    const day = WEEKDAYS.indexOf(name.toLowerCase())
+    return day < 0 ? name : String(day)
+  })
+
 const scheduleOf = (flags: Flags): SnapshotFields => {
   const [, timeZone, text = ''] = /^(?:(?:CRON_)?TZ=(\S+)\s+)?(.*)$/s.exec(flags[CRON]?.join() ?? '') ?? []
-  const schedule = DESCRIPTORS.get(text) ?? text.trim().replaceAll(/\s+/g, ' ')
+  const schedule = DESCRIPTORS.get(text) ?? withNumbers(text.trim().replaceAll(/\s+/g, ' '))
   if (!CronSchema.safeParse(schedule).success) return {}
   return timeZone === undefined ? { schedule } : { schedule, timeZone }
 }
