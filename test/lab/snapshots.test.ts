@@ -119,12 +119,15 @@ describe.skipIf(skipOrFail())('a cluster goes back to a snapshot', () => {
   })
 
   test('a snapshot of which a bit is flipped is refused, and the cluster goes on', async () => {
-    const [after] = await snapshots()
-    const path = `/var/lib/drover/snapshots/${after?.name ?? ''}/state.db`
+    const after = await until('the backup', async () => {
+      const [newest] = await snapshots()
+      return typeof newest?.copied === 'number' ? newest : null
+    })
+    const path = `/var/lib/drover/snapshots/${after.name}/state.db`
     await one.must(`printf '\\377' | dd of=${path} bs=1 seek=4100 conv=notrunc 2>/dev/null`)
     const server = await invocation(one, 'k3s')
     const said = await site.drover(
-      ['restore', 'home', '--snapshot', after?.name ?? '', '--confirm', 'home', '--wait'],
+      ['restore', 'home', '--snapshot', after.name, '--confirm', 'home', '--wait'],
       LONG,
     )
     expect(said.code).not.toBe(0)
@@ -133,11 +136,16 @@ describe.skipIf(skipOrFail())('a cluster goes back to a snapshot', () => {
     expect(await configMaps()).toContain('configmap/works')
     await site.must(['apply', '-f', join(site.place, 'small.yaml'), '--yes', '--wait'], LONG)
     expect(await invocation(one, 'k3s')).toBe(server)
+    await until('only the backup to be listed', async () =>
+      (await snapshots())[0]?.host === null ? true : null,
+    )
   })
 
   test('one is deleted under an approval, the last good one never', async () => {
     const [, before] = await snapshots()
-    await site.must(['snapshot', 'delete', 'home', 'restored-2', '--confirm', 'restored-2', '--wait'], LONG)
+    await site.must(['snapshot', 'delete', 'home', 'restored-2', '--confirm', 'restored-2'], LONG)
+    const [extra = ''] = /manual-\w+/.exec(await site.must(['snapshot', 'now', 'home'], LONG)) ?? []
+    await site.must(['snapshot', 'delete', 'home', extra, '--confirm', extra, '--wait'], LONG)
     const left = await until('the list without it', async () => {
       const all = await snapshots()
       return all.length === 1 ? all : null

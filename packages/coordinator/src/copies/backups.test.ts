@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, renameSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
+import { firingId } from '@drover/protocol'
 import { answers, utcClock } from '@drover/protocol/say'
 import { copySealer } from '@drover/protocol/node'
 import { startTestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
@@ -92,6 +93,26 @@ describe("when uploads don't arrive", () => {
     expect(await live()).toMatchObject({ restorePoint: null })
     expect((await restoreLatest()).json['message']).toContain('the newest, b, is only on node-1')
   })
+})
+
+it("a server whose disk is too full for snapshots needs attention once they're late", async () => {
+  await backUp('first')
+  const fail = async (): Promise<void> => {
+    world.coordinator.clock.advance(2 * HOUR)
+    const order = firingId({ what: 'sched', schedule: 'snapshot', at: now() })
+    const failure = {
+      code: 'step.space',
+      message: 'the disk is full',
+      evidence: '',
+      undone: 'undone',
+    } as const
+    server().outbox.set(order, { order, attempt: 1, state: 'failed', elapsedMs: 1, ...failure })
+    await pass(1)
+  }
+  await fail()
+  expect(await findings()).toEqual(['note finding.no-snapshot'])
+  await fail()
+  expect((await status()).sentence).toMatch(/didn't take the snapshot .* the disk is full/)
 })
 
 it.each(['paused', 'asking'])('backups go on while a run is %s', async (state) => {

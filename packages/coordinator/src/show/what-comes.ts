@@ -25,6 +25,18 @@ import { findStuckCharts } from './stuck-charts.ts'
 
 type Shown = Pick<Cluster, 'schedules' | 'etcd'> & { readonly now: number }
 
+/** A failed snapshot is only a note until the cluster's newest one is late. */
+const findSnapshotProblems = (
+  world: World,
+  cluster: ClusterRow,
+  { schedules, now }: Omit<Shown, 'etcd'>,
+): Finding[] => {
+  const missed = findMissedFirings(world, cluster, schedules)
+  const late = findLateSnapshot(world, cluster, now)
+  if (missed.length === 0) return late
+  return late.length === 0 ? missed : missed.map((finding) => ({ ...finding, level: 'asks' }))
+}
+
 /**
  * What a cluster will need before long, although it runs, at a moment (ms). Nothing is said twice: a snapshot
  * that failed and a server that can't be replaced are named with their reasons.
@@ -34,7 +46,6 @@ export const findWhatComes = (
   cluster: ClusterRow,
   { schedules, etcd, now }: Shown,
 ): Finding[] => {
-  const missed = findMissedFirings(world, cluster, schedules)
   const blocked = findBlockedRepairs(world, cluster)
   return [
     ...findLostQuorum(world, cluster, now),
@@ -45,8 +56,7 @@ export const findWhatComes = (
     ...findBlockedPaths(world, cluster),
     ...findLatePods(world, cluster),
     ...findFlappingHosts(world, cluster, now),
-    ...missed,
-    ...(missed.length === 0 ? findLateSnapshot(world, cluster, now) : []),
+    ...findSnapshotProblems(world, cluster, { schedules, now }),
     ...findBackupProblems(world, cluster, now),
     ...(blocked.length === 0 ? findMissingServers(world, cluster, etcd) : []),
     ...findDeadNodes(world, cluster),
