@@ -10,6 +10,11 @@ import { sendPackedJson } from './packed.ts'
 type Send = (reply: FastifyReply, answer: unknown) => FastifyReply | Promise<FastifyReply>
 
 const JSON_TYPE = 'application/json; charset=utf-8'
+/**
+ * Characters up to which an answer is checked against its schema. The check of a plan for 1000 hosts would
+ * hold the event loop for 50 ms, and the same code makes the small answers that are checked.
+ */
+const MAX_CHECKED = 262_144
 
 const senderIn = (name: RouteName, form: AnswerForm): Send => {
   const { isPacked }: Route = ROUTES[name]
@@ -21,10 +26,14 @@ const senderIn = (name: RouteName, form: AnswerForm): Send => {
   if (item !== null)
     return async (reply, list) =>
       reply.type(JSON_TYPE).send(listBody(await inPieces(list as unknown[], item), reply.raw))
-  // Fastify checks an object against the route's schema, and sends a string as it is.
-  return form.isCurrent
-    ? (reply, answer) => reply.send(form.convert(answer))
-    : (reply, answer) => reply.type(JSON_TYPE).send(JSON.stringify(form.convert(answer)))
+  return async (reply, answer) => {
+    const [converted] = await inPieces([answer], form.convert)
+    const text = JSON.stringify(converted)
+    // Fastify checks an object against the route's schema, and sends a string as it is.
+    return form.isCurrent && text.length <= MAX_CHECKED
+      ? reply.send(converted)
+      : reply.type(JSON_TYPE).send(text)
+  }
 }
 
 /** Sends the JSON answers of a route, each at the API level of its request. Lists are written in pieces. */

@@ -81,10 +81,12 @@ type Reading = { readonly after: number; readonly write: (event: Event) => void;
 const history = async (context: Context, raw: ServerResponse, about: Reading): Promise<void> => {
   let from = about.after
   for (;;) {
-    if (raw.writableNeedDrain) await drained(raw)
     about.early.length = 0
     const page = await readEvents(context.db, from, PAGE)
-    for (const event of page) about.write(event)
+    for (const event of page) {
+      about.write(event)
+      if (raw.writableNeedDrain) await drained(raw)
+    }
     from = page.at(-1)?.seq ?? from
     if (page.length < PAGE || raw.destroyed) return
   }

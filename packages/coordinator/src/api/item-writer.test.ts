@@ -1,3 +1,4 @@
+import { API_LEVEL, type RouteName, ROUTES } from '@drover/protocol'
 import { expect, it } from 'vitest'
 import { call } from '../../../../test/kit/coordinator/call.ts'
 import { startTestCoordinator } from '../../../../test/kit/coordinator/coordinator.ts'
@@ -7,7 +8,11 @@ import {
   enrolHost,
   makeScriptedHost,
 } from '../../../../test/kit/coordinator/scripted-host.ts'
+import { answerForms } from '../api-levels/index.ts'
 import { itemWriter } from './item-writer.ts'
+
+const writerOf = (name: RouteName): ReturnType<typeof itemWriter> =>
+  itemWriter(name, answerForms(ROUTES[name])(API_LEVEL))
 
 it('writes an item of a list as the route for one does, also after a part of it has changed', async () => {
   const coordinator = await startTestCoordinator()
@@ -37,7 +42,7 @@ it('writes an item of a list as the route for one does, also after a part of it 
 })
 
 it('refuses what the schema does not allow: all of a short item, of a long one what was stored', () => {
-  expect(() => itemWriter('token.list')?.({ id: 'token-1' })).toThrow("doesn't match the schema")
-  expect(() => itemWriter('host.list')?.({ inventory: { hardware: 5 } })).toThrow("doesn't match the schema")
-  expect(itemWriter('run.read')).toBeNull()
+  expect(() => writerOf('token.list')?.({ id: 'token-1' })).toThrow("doesn't match the schema")
+  expect(() => writerOf('host.list')?.({ inventory: { hardware: 5 } })).toThrow("doesn't match the schema")
+  expect(writerOf('run.read')).toBeNull()
 })

@@ -4,6 +4,7 @@ import { ERRORS, type ErrorCode, type RouteName, ROUTE_NAMES, ROUTES, type RunSh
 /** Which route does what a command of `drover` does; the longer one first where two begin alike. */
 const ROUTE_OF: readonly (readonly [command: string, route: RouteName])[] = [
   ['adopt', 'cluster.adopt'],
+  ['api-level', 'level.set'],
   ['approve host', 'host.approve'],
   ['artifacts import', 'artifact.import'],
   ['cancel', 'run.cancel'],

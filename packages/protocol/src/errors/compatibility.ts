@@ -7,6 +7,6 @@ export const COMPATIBILITY_ERRORS = {
     retryable: false,
     cause: "This drover command is older than 0.2.0, and can't read answers at the default API level.",
     remedy:
-      'Update the drover command. Or ask an admin to lower the API level with `drover api-level`, which the drover command on the coordinator has.',
+      'Update the command, or ask an admin to lower the API level: on the coordinator, run `drover api-level`.',
   },
 } as const satisfies Readonly<Record<string, ErrorEntry>>
