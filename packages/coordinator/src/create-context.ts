@@ -5,6 +5,8 @@ import { readAssets } from './assets.ts'
 import { createSteadyClock } from './clock.ts'
 import { commit } from './commit.ts'
 import type { Context } from './context.ts'
+import { assignCopies } from './copies/assign-copies.ts'
+import { byClusterName } from './copies/by-cluster-name.ts'
 import type { CopyStore } from './copies/copy-store.ts'
 import { createFolderStore } from './copies/folder-store.ts'
 import { createUploads } from './copies/uploads.ts'
@@ -75,6 +77,7 @@ export const createContext = async (options: StartOptions): Promise<OpenedContex
   const opened = await openDatabase(home, { ...options, now: now() })
   const { db } = opened
   const removals = await holdRemovals(opened, { home, now: now() })
+  await assignCopies({ db, keys, log, copies })
   const world = await loadWorld(db, now(), copies)
   const epoch = await raiseEpoch(db)
   const events = announcing()
@@ -98,7 +101,7 @@ export const createContext = async (options: StartOptions): Promise<OpenedContex
     tell: (event) => commit(context, { events: [event] }),
     world,
     removals,
-    copies,
+    copies: byClusterName(copies, world),
     freeBytes,
     epoch,
     startedAt: now(),

@@ -100,6 +100,34 @@ describe.each(STORES)('copies in %s', (_what, create) => {
     expect(await textOf(AGAIN, 'whole')).toBe('other')
   })
 
+  it('of two clusters with one name are apart, and are listed with their UIDs', async () => {
+    const { store } = world
+    const [first, second] = [
+      { ...SNAPSHOT, uid: 'home.first' },
+      { ...SNAPSHOT, uid: 'home.second' },
+    ]
+    await keep(first, `${HEAD}one`)
+    await keep(second, `${HEAD}other`)
+    expect((await store.list()).map(({ uid }) => uid).toSorted()).toEqual(['home.first', 'home.second'])
+    expect(await textOf(second, 'whole')).toBe(`${HEAD}other`)
+    await store.remove(second, 'whole')
+    expect(await textOf(first, 'whole')).toBe(`${HEAD}one`)
+  })
+
+  it('without a UID get the one that is assigned to them, also when that is repeated', async () => {
+    const { store } = world
+    const other = { ...SNAPSHOT, name: 'other' }
+    for (const one of [SNAPSHOT, other]) await keep(one, Buffer.from(copyHead(one)).toString())
+    const copies = [
+      { ...SNAPSHOT, uid: 'home.second' },
+      { ...other, uid: 'home.first' },
+    ]
+    await store.assign({ cluster: 'home', uid: 'home.second' }, copies)
+    await store.assign({ cluster: 'home', uid: 'home.second' }, copies)
+    const listed = (await store.list()).map(({ snapshot, uid }) => ({ ...snapshot, uid }))
+    expect(listed.toSorted((a, b) => a.name.localeCompare(b.name))).toEqual(copies)
+  })
+
   it('are gone when they are removed, each stage for itself', async () => {
     const { store } = world
     await keep(SNAPSHOT, HEAD)

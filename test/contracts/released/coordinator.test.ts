@@ -1,4 +1,5 @@
-import { readFileSync, rmSync } from 'node:fs'
+import { hash } from 'node:crypto'
+import { readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, describe, expect, it } from 'vitest'
 import type { HostId } from '@drover/protocol'
@@ -12,6 +13,8 @@ import { createTestClock } from '../../kit/coordinator/clock.ts'
 import { startTestCoordinator } from '../../kit/coordinator/coordinator.ts'
 import { liveThrough } from '../../kit/coordinator/whole-life.ts'
 import { RELEASED, unpack, VERSIONS } from './unpack.ts'
+
+const DAY = 86_400_000
 
 const folders: string[] = []
 const opened = (version: string, archive: string): string => {
@@ -69,12 +72,22 @@ describe.each(VERSIONS)('what the coordinator of %s stored', (version) => {
 describe('what only the coordinator of 0d90f54 stored', () => {
   const version = '0d90f54'
 
-  it('gives each backup a key of its own', async () => {
+  it('leaves the backups as that release needs them for 30 days, then gives each a key of its own', async () => {
     const root = join(opened(version, 'coordinator-home.tar.gz'), 'coordinator')
+    const folder = join(root, 'snapshots/home')
+    const digests = (): string[] =>
+      readdirSync(folder).map((name) => `${name} ${hash('sha256', readFileSync(join(folder, name)))}`)
+    const released = digests()
     const coordinator = await startTestCoordinator({ root })
-    const { context } = coordinator
+    const { context, clock } = coordinator
     const copies = [...context.world.copies.values()]
-    expect(await renewSeals(context, new AbortController().signal)).toBe(copies.length)
+    const { signal } = new AbortController()
+    expect(await renewSeals(context, signal)).toBe(0)
+    clock.advance(29 * DAY)
+    expect(await renewSeals(context, signal)).toBe(0)
+    expect(digests()).toEqual(released)
+    clock.advance(DAY)
+    expect(await renewSeals(context, signal)).toBe(3)
     for (const { snapshot } of copies)
       await proveCopy(
         await context.copies.read(snapshot, 'whole'),

@@ -1,23 +1,22 @@
-import type { Snapshot } from '@drover/protocol'
 import { readCopyHead } from '@drover/protocol/node'
-import type { CopyStage, CopyStore } from '../../../packages/coordinator/src/copies/copy-store.ts'
+import type { CopyRef, CopyStage, CopyStore } from '../../../packages/coordinator/src/copies/copy-store.ts'
 import { copyKey } from '../../../packages/coordinator/src/store/copies.ts'
 
-type Held = { readonly bytes: Uint8Array; readonly at: number }
+type Held = { readonly bytes: Uint8Array; readonly at: number; readonly uid?: string | undefined }
 
 const WEEK = 7 * 86_400_000
 
 /** Copies that are gone with the process: what else uses a store needs no folder. */
 export const createMemoryCopies = (now: () => number = Date.now): CopyStore => {
   const held: Readonly<Record<CopyStage, Map<string, Held>>> = { begun: new Map(), whole: new Map() }
-  const keyOf = ({ cluster, name, sha256 }: Snapshot, stage: CopyStage): string =>
-    stage === 'whole' ? copyKey(cluster, name) : `${copyKey(cluster, name)} ${sha256}`
-  const found = (snapshot: Snapshot, stage: CopyStage): Held => {
+  const keyOf = ({ cluster, uid = cluster, name, sha256 }: CopyRef, stage: CopyStage): string =>
+    stage === 'whole' ? copyKey(uid, name) : `${copyKey(uid, name)} ${sha256}`
+  const found = (snapshot: CopyRef, stage: CopyStage): Held => {
     const copy = held[stage].get(keyOf(snapshot, stage))
     if (copy === undefined) throw new Error(`no copy of ${snapshot.name} is ${stage}`)
     return copy
   }
-  const grow = (snapshot: Snapshot, from: number, chunk: Uint8Array): number => {
+  const grow = (snapshot: CopyRef, from: number, chunk: Uint8Array): number => {
     const before = held.begun.get(keyOf(snapshot, 'begun'))?.bytes ?? new Uint8Array()
     const bytes = new Uint8Array(Math.max(before.length, from + chunk.length))
     bytes.set(before)
@@ -27,9 +26,9 @@ export const createMemoryCopies = (now: () => number = Date.now): CopyStore => {
   }
   return {
     list: async () =>
-      [...held.whole.values()].flatMap(({ bytes, at }) => {
+      [...held.whole.values()].flatMap(({ bytes, at, uid }) => {
         const snapshot = readCopyHead(bytes)?.snapshot
-        return snapshot === undefined ? [] : [{ snapshot, since: at }]
+        return snapshot === undefined ? [] : [{ snapshot, since: at, ...(uid === undefined ? {} : { uid }) }]
       }),
     begun: async (snapshot) => held.begun.get(keyOf(snapshot, 'begun'))?.bytes.length ?? 0,
     requireSpace: async () => undefined,
@@ -43,7 +42,11 @@ export const createMemoryCopies = (now: () => number = Date.now): CopyStore => {
       return { bytes: bytes.length, data: inChunks(bytes) }
     },
     keep: async (snapshot) => {
-      held.whole.set(keyOf(snapshot, 'whole'), { bytes: found(snapshot, 'begun').bytes, at: now() })
+      held.whole.set(keyOf(snapshot, 'whole'), {
+        bytes: found(snapshot, 'begun').bytes,
+        at: now(),
+        uid: snapshot.uid,
+      })
       held.begun.delete(keyOf(snapshot, 'begun'))
     },
     remove: async (snapshot, stage) => void held[stage].delete(keyOf(snapshot, stage)),
@@ -51,6 +54,13 @@ export const createMemoryCopies = (now: () => number = Date.now): CopyStore => {
       const old = [...held.begun].filter(([, half]) => at - half.at > WEEK)
       for (const [key] of old) held.begun.delete(key)
       return old.length
+    },
+    assign: async (_owner, copies) => {
+      for (const copy of copies) {
+        const unowned = held.whole.get(copyKey(copy.cluster, copy.name))
+        if (unowned !== undefined) held.whole.set(keyOf(copy, 'whole'), { ...unowned, uid: copy.uid })
+        held.whole.delete(copyKey(copy.cluster, copy.name))
+      }
     },
     placeOf: (cluster) => `memory/${cluster}`,
   }

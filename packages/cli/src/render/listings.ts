@@ -180,8 +180,9 @@ export const sizeText = (bytes: number): string => {
 const whereIs = ({ host, copied }: SnapshotShown): string =>
   host === null ? 'coordinator' : `${host}${copied === null ? '' : ', coordinator'}`
 
-const gradeOf = ({ damage, opens, grade }: SnapshotShown): string => {
+const gradeOf = ({ damage, earlierCluster, opens, grade }: SnapshotShown): string => {
   if (damage !== undefined) return 'damaged'
+  if (earlierCluster === true) return 'earlier cluster'
   return opens === false ? 'other token' : grade
 }
 

@@ -2,19 +2,19 @@ import { Readable } from 'node:stream'
 import type { FastifyReply } from 'fastify'
 import { DroverError } from '@drover/protocol'
 import type { Context } from '../context.ts'
+import { dropEarlierCopy } from '../copies/drop-earlier-copy.ts'
 import { readBackup } from '../copies/read-backup.ts'
 import { receiveCopy, standingOf } from '../copies/receive.ts'
 import { readTicket, type Ticket, type TicketKind } from '../copies/ticket.ts'
-import type { KnownCopy } from '../core/copies/choose-copies.ts'
 import { deleteCopy } from '../loop/delete-copy.ts'
-import { copyKey } from '../store/copies.ts'
+import { copyToFetch, type FoundCopy, foundCopy } from '../world/find-copy.ts'
 import type { Asked, Handlers } from './types.ts'
 
 /** Copies of snapshots: hosts bring them by the ticket of an order, persons take or delete them. */
 export const copies: Handlers<'copy'> = {
   'copy.fetch': async (context, request, reply) => {
-    const { cluster, name } = ticketFor(context, request, 'snapshot.fetch').snapshot
-    return give(context, reply, foundCopy(context, { name: cluster, snapshot: name }))
+    const { snapshot } = ticketFor(context, request, 'snapshot.fetch')
+    return give(context, reply, copyToFetch(context.world, snapshot))
   },
 
   'copy.standing': async (context, request) =>
@@ -31,16 +31,18 @@ export const copies: Handlers<'copy'> = {
   },
 
   'copy.download': async (context, { params, principal }, reply) => {
-    const copy = foundCopy(context, params)
+    const copy = foundCopy(context.world, principal, params)
     const { cluster, name } = copy.snapshot
     context.log.info({ cluster, reason: principal.name }, `the copy of snapshot ${name} is being downloaded`)
     return give(context, reply, copy)
   },
 
   'copy.delete': async (context, { params, principal }) => {
-    const copy = foundCopy(context, params)
-    await deleteCopy(context, copy, principal.name)
-    return { deleted: copy.snapshot.name }
+    const copy = foundCopy(context.world, principal, params)
+    await ('uid' in copy
+      ? dropEarlierCopy(context, copy, principal.name)
+      : deleteCopy(context, copy, principal.name))
+    return { deleted: params.snapshot }
   },
 }
 
@@ -48,7 +50,7 @@ export const copies: Handlers<'copy'> = {
  * Sends a copy, decrypted frame by frame. The first frame is read before the response begins, so that a
  * missing or truncated file is a proper error; later damage ends the connection.
  */
-const give = async (context: Context, reply: FastifyReply, copy: KnownCopy): Promise<FastifyReply> => {
+const give = async (context: Context, reply: FastifyReply, copy: FoundCopy): Promise<FastifyReply> => {
   const frames = readBackup(context, copy)
   const first = await frames.next()
   const body = Readable.from(frames)
@@ -68,11 +70,4 @@ const ticketFor = (context: Context, { headers, params }: Ticketed, kind: Ticket
   if (order.kind !== kind || snapshot.cluster !== params.cluster || snapshot.name !== params.snapshot)
     throw new DroverError('copy.ticket', 'the ticket is for another request')
   return ticket
-}
-
-const foundCopy = ({ world }: Context, { name, snapshot }: Asked<'copy.download'>['params']): KnownCopy => {
-  const copy = world.copies.get(copyKey(name, snapshot))
-  if (copy === undefined)
-    throw new DroverError('copy.unknown', `there is no copy of snapshot ${snapshot} of ${name}`)
-  return copy
 }

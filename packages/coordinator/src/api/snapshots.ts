@@ -2,8 +2,10 @@ import { showRequest } from '../loop/requests.ts'
 import { askRestore, askSnapshot, askSnapshotDeletion } from '../loop/snapshot-requests.ts'
 import { showRestorePoints } from '../show/restore-points.ts'
 import { showSnapshots } from '../show/snapshots.ts'
+import { findEarlierCopy } from '../world/find-copy.ts'
 import { foundCluster, shownForecast } from './found.ts'
 import type { Handlers } from './types.ts'
+import { refuseOnto } from './within.ts'
 
 /** Snapshots: list, take, delete, restore. */
 export const snapshots: Handlers<'snapshot'> = {
@@ -21,7 +23,9 @@ export const snapshots: Handlers<'snapshot'> = {
   },
 
   'snapshot.restore': async (context, { params, body, principal }) => {
-    const about = { ...body, by: principal.name }
+    refuseOnto(principal, body.onto)
+    const earlier = findEarlierCopy(context.world, principal, { cluster: params.name, name: body.snapshot })
+    const about = { ...body, earlier, by: principal.name }
     return shownForecast(context, await askRestore(context, foundCluster(context, params.name), about))
   },
 }

@@ -3,6 +3,7 @@ import { DroverError, type Event, type Subject } from '@drover/protocol'
 import type { Context } from '../context.ts'
 import { readOwner } from '../store/cluster-identities.ts'
 import { readFirstEvent } from '../store/events.ts'
+import { findEarlierCopy } from '../world/find-copy.ts'
 import { clusterOf, hostByName } from '../world/world.ts'
 
 // A token for one cluster is held to it here alone, by what the table says that a route is about.
@@ -37,13 +38,19 @@ const NAMED: { readonly [S in Exclude<Subject, 'caller' | 'site'>]: Find } = {
 }
 
 /** What the items of lists have, as far as it tells their cluster. */
-type Item = { readonly cluster?: string | null; readonly name?: string; readonly id?: string }
+type Item = {
+  readonly earlierCluster?: boolean
+  readonly cluster?: string | null
+  readonly name?: string
+  readonly id?: string
+}
 
 const ownerOf = async (
   context: Context,
   about: Subject,
-  { cluster = null, name, id }: Item,
+  { cluster = null, name, id, earlierCluster }: Item,
 ): Promise<Owner> => {
+  if (earlierCluster === true) return null
   if (about === 'cluster') return { cluster: name ?? null }
   return about === 'token' || about === 'access' ? ofToken(context, id ?? '') : { cluster }
 }
@@ -59,6 +66,8 @@ const subjectOf = ({ routeOptions }: FastifyRequest): Subject => routeOptions.co
 export const clusterAsked = async (context: Context, request: FastifyRequest): Promise<string | null> => {
   const [about, place] = [subjectOf(request), placeIn(request)]
   if (about === 'caller' || about === 'site' || place === undefined) return request.principal.cluster
+  const { snapshot: name = null } = request.params as { readonly snapshot?: string }
+  if (findEarlierCopy(context.world, request.principal, { cluster: place, name }) !== undefined) return null
   return (await NAMED[about](context, place))?.cluster ?? null
 }
 
@@ -76,6 +85,18 @@ export const refuseOutside = async (context: Context, request: FastifyRequest): 
   const place = placeIn(request)
   if (place !== undefined && (await NAMED[about](context, place))?.cluster !== cluster)
     throw new DroverError('resource.unknown', `${only}, and this isn't part of it`)
+}
+
+/**
+ * Refuses a restore onto a host from outside the cluster with a token for one cluster. The answer doesn't
+ * depend on the host, so it reveals none.
+ */
+export const refuseOnto = ({ cluster }: FastifyRequest['principal'], onto: string | undefined): void => {
+  if (cluster !== null && onto !== undefined)
+    throw new DroverError(
+      'auth.forbidden',
+      `your token is only for cluster ${cluster}, and --onto adds a host to it: that needs a token for all clusters`,
+    )
 }
 
 /** The answer of a route, without what belongs to other clusters than the one that the token is for. */

@@ -1,14 +1,16 @@
 import { spawnSync } from 'node:child_process'
-import { mkdirSync, mkdtempSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs'
-import { statfs } from 'node:fs/promises'
+import { mkdirSync, mkdtempSync, rmSync, statSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs'
+import { statfs, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import process from 'node:process'
 import { fileURLToPath } from 'node:url'
 import { build } from 'esbuild'
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { STEPS } from '@drover/protocol'
 import { copyHead } from '@drover/protocol/node'
+import type { CopyStore } from './copy-store.ts'
+import { DEADLINE_MS } from './explain-faults.ts'
 import { copyFile, createFolderStore } from './folder-store.ts'
 
 // What every store does is in test/contracts/copies.
@@ -36,6 +38,43 @@ it('knows copies by their heads; what is none is left alone', async () => {
 
 it('has none where there is no folder', async () => {
   expect(await createFolderStore(join(held.folder, 'none'), async () => 0).list()).toEqual([])
+})
+
+describe('a folder that cannot be read', () => {
+  const store = (): CopyStore => createFolderStore(held.folder, async () => 0)
+
+  it('is an error that names it, not an empty folder', async () => {
+    symlinkSync('other', join(held.folder, 'other'))
+    const message = `${join(held.folder, 'other')} can't be used for snapshot backups (ELOOP).\nCheck its disk`
+    await expect(store().list()).rejects.toThrow(message)
+    await expect(store().clear(0)).rejects.toThrow(message)
+    await expect(store().begun({ ...SNAPSHOT, cluster: 'other' as typeof SNAPSHOT.cluster })).rejects.toThrow(
+      'ELOOP',
+    )
+  })
+
+  it('is an error too where it is the folder of all clusters', async () => {
+    const file = join(held.folder, 'file')
+    writeFileSync(file, '')
+    await expect(createFolderStore(file, async () => 0).list()).rejects.toThrow(`${file} can't be used`)
+  })
+
+  it('is left alone where it cannot be of a cluster', async () => {
+    symlinkSync('lost+found', join(held.folder, 'lost+found'))
+    expect(await store().list()).toEqual([])
+  })
+
+  it('is given up on when it does not respond', async () => {
+    // Opening a named pipe blocks, as a dead network mount does.
+    const pipe = join(held.folder, 'home.owner')
+    expect(spawnSync('mkfifo', [pipe]).status).toBe(0)
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
+    const listing = store().list()
+    vi.advanceTimersByTime(DEADLINE_MS)
+    vi.useRealTimers()
+    await expect(listing).rejects.toThrow(`${held.folder} hasn't responded for 20 s`)
+    await writeFile(pipe, '')
+  })
 })
 
 it('is led nowhere else by a name that is none', () => {

@@ -1,90 +1,141 @@
 import { createReadStream } from 'node:fs'
-import { type FileHandle, mkdir, open, readdir, rename, rm, stat } from 'node:fs/promises'
+import { type FileHandle, open, readdir, rename, rm, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import { COPY_HEAD, DroverError, NameSchema, type Snapshot, SnapshotNameSchema } from '@drover/protocol'
+import { COPY_HEAD, DroverError, type Snapshot, SnapshotNameSchema } from '@drover/protocol'
 import { readCopyHead } from '@drover/protocol/node'
 import { UPLOAD_ENDING } from '../clear-uploads.ts'
 import { FLOOR, tooLittle } from '../free-space.ts'
 import type { CopyFile } from '../store/copies.ts'
-import type { CopyStage, CopyStore } from './copy-store.ts'
+import {
+  claimFolder,
+  type CopyFolder,
+  folderOf,
+  listFolders,
+  makeFolder,
+  namedFolder,
+  syncFolder,
+  uidFolder,
+  unlessMissing,
+} from './copy-folders.ts'
+import type { CopyRef, CopyStage, CopyStore } from './copy-store.ts'
+import { explainFaults } from './explain-faults.ts'
 
 const ENDING = '.copy'
 /** How long the beginning of a copy is kept that nothing is added to. */
 const HALVES_STAY = 7 * 86_400_000
 const MIB = 1_048_576
 
-/** The file of a copy; throws where its cluster or its name is none, and could lead elsewhere. */
-export const copyFile = (folder: string, { cluster, name, sha256 }: Snapshot, stage: CopyStage): string => {
-  const base = join(folder, NameSchema.parse(cluster), SnapshotNameSchema.parse(name))
+const fileIn = (folder: string, { name, sha256 }: Snapshot, stage: CopyStage): string => {
+  const base = join(folder, SnapshotNameSchema.parse(name))
   return stage === 'whole' ? `${base}${ENDING}` : `${base}.${sha256.slice(0, 12)}${UPLOAD_ENDING}`
 }
 
+/**
+ * The file of a copy in the folder of its cluster's name; throws where a name is none, and could lead
+ * elsewhere.
+ */
+export const copyFile = (root: string, snapshot: Snapshot, stage: CopyStage): string =>
+  fileIn(namedFolder(root, snapshot.cluster), snapshot, stage)
+
 /** Copies as files, in a folder for each cluster; `freeBytes` is what the disk of a path has left. */
-export const createFolderStore = (
-  folder: string,
-  freeBytes: (path: string) => Promise<number>,
-): CopyStore => ({
-  list: async () => {
-    const files = await filesIn(folder, ENDING)
-    return (await Promise.all(files.map(readCopy))).filter((copy) => copy !== null)
-  },
-  begun: async (snapshot) => (await stat(copyFile(folder, snapshot, 'begun')).catch(() => null))?.size ?? 0,
-  requireSpace: async (bytes) => {
-    await makeFolder(folder)
-    const said = tooLittle(await freeBytes(folder), bytes + FLOOR, 'copies')
-    if (said !== null) throw new DroverError('copy.space', said)
-  },
-  append: async (snapshot, from, body) => {
-    const path = copyFile(folder, snapshot, 'begun')
-    await makeFolder(dirname(path))
-    return append(path, from, body)
-  },
-  read: async (snapshot, stage) => {
-    const path = copyFile(folder, snapshot, stage)
-    const { size } = await stat(path)
-    return { bytes: size, data: readFrom(path) }
-  },
-  keep: async (snapshot) => {
-    const whole = copyFile(folder, snapshot, 'whole')
-    await rename(copyFile(folder, snapshot, 'begun'), whole)
-    const parent = await open(dirname(whole), 'r')
-    await parent.sync()
-    await parent.close()
-  },
-  remove: (snapshot, stage) => rm(copyFile(folder, snapshot, stage), { force: true }),
-  clear: async (now) => {
-    const halves = await filesIn(folder, UPLOAD_ENDING)
-    const ages = await Promise.all(halves.map(async ({ path }) => now - (await stat(path)).mtimeMs))
-    const old = halves.filter((_half, at) => (ages[at] ?? 0) > HALVES_STAY)
-    for (const { path } of old) await rm(path, { force: true })
-    return old.length
-  },
-  placeOf: (cluster) => join(folder, cluster),
-})
-
-const makeFolder = (path: string): Promise<unknown> => mkdir(path, { recursive: true, mode: 0o700 })
-
-type Found = { readonly cluster: string; readonly name: string; readonly path: string }
-
-const namesIn = (folder: string): Promise<readonly string[]> => readdir(folder).catch(() => [])
-
-const filesIn = async (folder: string, ending: string): Promise<readonly Found[]> => {
-  const clusters = await namesIn(folder)
-  const names = await Promise.all(clusters.map((cluster) => namesIn(join(folder, cluster))))
-  return clusters.flatMap((cluster, at) =>
-    (names[at] ?? [])
-      .filter((name) => name.endsWith(ending))
-      .map((name) => ({ cluster, name, path: join(folder, cluster, name) })),
-  )
+export const createFolderStore = (root: string, freeBytes: (path: string) => Promise<number>): CopyStore => {
+  /** The folder that each UID was last found to have, for messages. */
+  const places = new Map<string | undefined, string>()
+  const pathOf = async (copy: CopyRef, stage: CopyStage): Promise<string> => {
+    const folder = await folderOf(root, copy.cluster, copy.uid)
+    if (copy.uid !== undefined) places.set(copy.uid, folder)
+    return fileIn(folder, copy, stage)
+  }
+  const list = async (): Promise<readonly CopyFile[]> => {
+    const copies: CopyFile[] = []
+    for (const folder of await listFolders(root)) {
+      if (folder.uid !== undefined) places.set(folder.uid, folder.path)
+      const found = await Promise.all((await filesIn(folder, ENDING)).map((path) => readCopy(folder, path)))
+      copies.push(...found.filter((copy) => copy !== null))
+    }
+    return copies
+  }
+  return {
+    list: () => explainFaults(root, list),
+    begun: async (copy) => (await unlessMissing(stat(await pathOf(copy, 'begun')), null))?.size ?? 0,
+    requireSpace: async (bytes) => {
+      await makeFolder(root)
+      const said = tooLittle(await freeBytes(root), bytes + FLOOR, 'copies')
+      if (said !== null) throw new DroverError('copy.space', said)
+    },
+    append: async (copy, from, body) => {
+      const path = await pathOf(copy, 'begun')
+      await makeFolder(dirname(path))
+      if (copy.uid !== undefined) await claimFolder(root, copy.cluster, copy.uid)
+      return append(path, from, body)
+    },
+    read: async (copy, stage) => {
+      const path = await pathOf(copy, stage)
+      const { size } = await stat(path)
+      return { bytes: size, data: readFrom(path) }
+    },
+    keep: async (copy) => {
+      const whole = await pathOf(copy, 'whole')
+      await rename(await pathOf(copy, 'begun'), whole)
+      await syncFolder(dirname(whole))
+    },
+    remove: async (copy, stage) => rm(await pathOf(copy, stage), { force: true }),
+    clear: (now) => explainFaults(root, () => clear(root, now)),
+    assign: (owner, copies) =>
+      explainFaults(root, async () => {
+        await assign(root, owner, copies)
+        await list()
+      }),
+    placeOf: (cluster, uid) => places.get(uid) ?? join(root, cluster),
+  }
 }
 
-const readCopy = async ({ cluster, name, path }: Found): Promise<CopyFile | null> => {
+const filesIn = async ({ path }: CopyFolder, ending: string): Promise<readonly string[]> =>
+  (await readdir(path)).filter((name) => name.endsWith(ending)).map((name) => join(path, name))
+
+const clear = async (root: string, now: number): Promise<number> => {
+  const folders = await listFolders(root)
+  const halves = (await Promise.all(folders.map((folder) => filesIn(folder, UPLOAD_ENDING)))).flat()
+  const ages = await Promise.all(halves.map(async (path) => now - (await stat(path)).mtimeMs))
+  const old = halves.filter((_half, at) => (ages[at] ?? 0) > HALVES_STAY)
+  for (const path of old) await rm(path, { force: true })
+  return old.length
+}
+
+const exists = async (path: string): Promise<boolean> => (await unlessMissing(stat(path), null)) !== null
+
+/**
+ * The owner's files stay where older releases find them. It claims the folder last, when all others have
+ * left.
+ */
+const assign = async (root: string, ...[owner, copies]: Parameters<CopyStore['assign']>): Promise<void> => {
+  const ownFolder = await folderOf(root, owner.cluster, owner.uid)
+  for (const copy of copies) {
+    const folder = copy.uid === owner.uid ? ownFolder : uidFolder(root, copy.uid)
+    const [from, to] = [copyFile(root, copy, 'whole'), fileIn(folder, copy, 'whole')]
+    if ((await exists(to)) || !(await exists(from))) continue
+    await makeFolder(folder)
+    await rename(from, to)
+    for (const changed of [folder, dirname(from), root]) await syncFolder(changed)
+  }
+  await claimFolder(root, owner.cluster, owner.uid)
+}
+
+const readCopy = async (
+  { path: folder, cluster, uid }: CopyFolder,
+  path: string,
+): Promise<CopyFile | null> => {
+  const found = await stat(path)
+  if (!found.isFile()) return null
   const file = await open(path, 'r')
   try {
     const { buffer, bytesRead } = await file.read(new Uint8Array(COPY_HEAD), 0, COPY_HEAD, 0)
     const snapshot = readCopyHead(buffer.subarray(0, bytesRead))?.snapshot
-    if (snapshot?.cluster !== cluster || `${snapshot.name}${ENDING}` !== name) return null
-    return { snapshot, since: Math.floor((await file.stat()).mtimeMs) }
+    if (snapshot?.cluster !== cluster || fileIn(folder, snapshot, 'whole') !== path) return null
+    return { snapshot, since: Math.floor(found.mtimeMs), ...(uid === undefined ? {} : { uid }) }
+  } catch (error) {
+    // The error of a read doesn't name its file.
+    throw Object.assign(error as Error, { path })
   } finally {
     await file.close()
   }

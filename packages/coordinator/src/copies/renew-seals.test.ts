@@ -3,6 +3,7 @@ import { Readable } from 'node:stream'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import type { Snapshot } from '@drover/protocol'
 import { copySealer, toText, utf8 } from '@drover/protocol/node'
+import { buildInput } from '@drover/test/kit/builders/plan-input.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import { sealWhole, snapshotOf } from '@drover/test/kit/coordinator/copy-order.ts'
 import { createMemoryCopies } from '@drover/test/kit/coordinator/memory-copies.ts'
@@ -11,7 +12,7 @@ import { boxSecret, secretId, SNAPSHOT_KEY } from '../store/secrets.ts'
 import { copyKeyOf, copyKeys } from './copy-keys.ts'
 import type { CopyStore } from './copy-store.ts'
 import { openFrames } from './open-copy.ts'
-import { renewSeals } from './renew-seals.ts'
+import { renewSeals, ROLLBACK_MS } from './renew-seals.ts'
 import { dropCopy } from './drop-copy.ts'
 
 const PLAIN = randomBytes(2 * 1_048_576 + 500)
@@ -45,10 +46,12 @@ beforeEach(async () => {
   await context.turn(async () => commit(context, { secrets: [await boxSecret(secret)] }))
   await put(OLD, SHARED)
   await put(NEW, copyKeyOf(kek, NEW))
+  await renewSeals(context, never)
+  held.coordinator.clock.advance(ROLLBACK_MS)
 })
 afterEach(() => held.coordinator.remove())
 
-it('a copy that was sealed by the key of its cluster opens, and is sealed by its own from the next start on', async () => {
+it('a copy that was sealed by the key of its cluster opens, and is sealed by its own after the rollback period', async () => {
   const { context } = held.coordinator
   expect((await open(OLD, await copyKeys(context, OLD))).equals(PLAIN)).toBe(true)
   expect(await renewSeals(context, never)).toBe(1)
@@ -56,6 +59,20 @@ it('a copy that was sealed by the key of its cluster opens, and is sealed by its
   for (const snapshot of [OLD, NEW])
     expect((await open(snapshot, [copyKeyOf(context.keys.kek, snapshot)])).equals(PLAIN)).toBe(true)
   expect(await renewSeals(context, never)).toBe(0)
+})
+
+it('re-encrypts the copy of an earlier cluster too, in its own place', async () => {
+  const { context } = held.coordinator
+  const { settled, spec } = buildInput({ hosts: [] }).input
+  const cluster = { name: 'home', revision: 1, generation: 1, spec, settled, createdAt: 1 }
+  await commit(context, { clusters: [{ ...cluster, uid: 'home.first' }] })
+  await put(OLD, SHARED)
+  await commit(context, { deletedCopies: [NEW] })
+  await commit(context, { clusters: [{ ...cluster, uid: 'home.second' }] })
+  expect(await renewSeals(context, never)).toBe(1)
+  const earlier = { ...OLD, uid: 'home.first' }
+  expect((await open(earlier, [copyKeyOf(context.keys.kek, OLD)])).equals(PLAIN)).toBe(true)
+  await expect(open(OLD, [SHARED])).rejects.toThrow('no copy')
 })
 
 it('the key of one copy opens no other', async () => {

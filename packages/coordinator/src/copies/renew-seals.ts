@@ -1,7 +1,7 @@
-import type { Snapshot } from '@drover/protocol'
 import { copySealer } from '@drover/protocol/node'
 import { commit } from '../commit.ts'
 import type { Context } from '../context.ts'
+import { type CopyFile, copyKey } from '../store/copies.ts'
 import { readSecretIds, secretId, SNAPSHOT_KEY } from '../store/secrets.ts'
 import { readSetting } from '../store/settings.ts'
 import { copyKeyOf, copyKeys } from './copy-keys.ts'
@@ -9,24 +9,44 @@ import { openFrames, proveCopy } from './open-copy.ts'
 import { isWhole } from './receive.ts'
 
 const DONE = 'copies-have-own-keys'
+const AFTER = 'copies-reencrypt-after'
+/** How long after an upgrade the release that made these copies remains a way back. */
+export const ROLLBACK_MS = 30 * 86_400_000
+
+/** The first call starts that period, and so does one after the clock was set back. */
+const mayRollBack = async (context: Context): Promise<boolean> => {
+  const [after, now] = [await readSetting<number>(context.db, AFTER), context.wallTime()]
+  if (after !== null && after <= now + ROLLBACK_MS) return now < after
+  await context.turn(() => commit(context, { settings: [{ key: AFTER, value: now + ROLLBACK_MS }] }))
+  return true
+}
+
+/** The copies of names whose clusters once shared a key. */
+const candidatesOf = async ({ db, world }: Context): Promise<readonly CopyFile[]> => {
+  const secrets = new Set(await readSecretIds(db))
+  return [...world.copies.values(), ...world.earlierCopies.values()].filter(({ snapshot }) =>
+    secrets.has(secretId(snapshot.cluster, SNAPSHOT_KEY)),
+  )
+}
 
 /**
- * Seals each copy by a key of its own that is sealed by one that hosts were given for a whole cluster: once,
- * one after the other, the old copy in place until the new one was opened. One that fails, as a damaged one
- * does, keeps no other from it, and is tried at the next start; gives how many were sealed.
+ * Gives each copy a key of its own that has the key that a whole cluster shared, and returns how many it did.
+ * The release that made them can't open them afterwards, so this waits for {@link ROLLBACK_MS}. A copy stays
+ * in place until its replacement has been verified; one that fails holds up no other, and is tried again.
  */
 export const renewSeals = async (context: Context, signal: AbortSignal): Promise<number> => {
   if ((await readSetting<boolean>(context.db, DONE)) === true) return 0
-  const shared = new Set(await readSecretIds(context.db))
+  const candidates = await candidatesOf(context)
+  if (candidates.length > 0 && (await mayRollBack(context))) return 0
   const count = { renewed: 0, failed: 0 }
-  for (const { snapshot } of context.world.copies.values()) {
-    if (!shared.has(secretId(snapshot.cluster, SNAPSHOT_KEY)) || (await isOwn(context, snapshot))) continue
+  for (const copy of candidates) {
     try {
-      await renew(context, snapshot, signal)
+      if (await isOwn(context, copy)) continue
+      await renew(context, copy, signal)
       count.renewed += 1
     } catch (error) {
       signal.throwIfAborted()
-      const { cluster, name } = snapshot
+      const { cluster, name } = copy.snapshot
       context.log.warn(
         { cluster, error },
         `the copy of snapshot ${name} keeps the key that its cluster shared`,
@@ -39,8 +59,13 @@ export const renewSeals = async (context: Context, signal: AbortSignal): Promise
   return count.renewed
 }
 
-const isOwn = async ({ copies, keys }: Context, snapshot: Snapshot): Promise<boolean> => {
-  const frames = openFrames(await copies.read(snapshot, 'whole'), [copyKeyOf(keys.kek, snapshot)])
+const isStillThere = (context: Context, { snapshot, uid }: CopyFile): boolean =>
+  uid === undefined
+    ? isWhole(context, snapshot)
+    : context.world.earlierCopies.has(copyKey(uid, snapshot.name))
+
+const isOwn = async ({ copies, keys }: Context, { snapshot, uid }: CopyFile): Promise<boolean> => {
+  const frames = openFrames(await copies.read({ ...snapshot, uid }, 'whole'), [copyKeyOf(keys.kek, snapshot)])
   try {
     return (await frames.next()).done !== true
   } catch {
@@ -50,12 +75,14 @@ const isOwn = async ({ copies, keys }: Context, snapshot: Snapshot): Promise<boo
   }
 }
 
-const renew = async (context: Context, snapshot: Snapshot, signal: AbortSignal): Promise<void> => {
-  const { copies, keys } = context
+const renew = async (context: Context, copy: CopyFile, signal: AbortSignal): Promise<void> => {
+  const { copies, keys, world } = context
+  const { snapshot, uid = world.copyOwners.get(snapshot.cluster) } = copy
+  const file = { ...snapshot, uid }
   const key = copyKeyOf(keys.kek, snapshot)
   const { head, layout, seal } = copySealer(snapshot, key)
   await copies.requireSpace(layout.total)
-  const plain = openFrames(await copies.read(snapshot, 'whole'), await copyKeys(context, snapshot))
+  const plain = openFrames(await copies.read(file, 'whole'), await copyKeys(context, snapshot))
   const sealed = async function* (): AsyncGenerator<Uint8Array> {
     yield head
     let index = 0
@@ -66,14 +93,14 @@ const renew = async (context: Context, snapshot: Snapshot, signal: AbortSignal):
     }
   }
   try {
-    await copies.append(snapshot, 0, sealed())
-    await proveCopy(await copies.read(snapshot, 'begun'), [key], snapshot)
+    await copies.append(file, 0, sealed())
+    await proveCopy(await copies.read(file, 'begun'), [key], snapshot)
     // Somebody may have deleted it meanwhile: then it does not come back.
     await context.uploads.withCopyLock(snapshot, () =>
-      isWhole(context, snapshot) ? copies.keep(snapshot) : copies.remove(snapshot, 'begun'),
+      isStillThere(context, copy) ? copies.keep(file) : copies.remove(file, 'begun'),
     )
   } catch (error) {
-    await copies.remove(snapshot, 'begun')
+    await copies.remove(file, 'begun')
     throw error
   }
 }

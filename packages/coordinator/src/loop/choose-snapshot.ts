@@ -2,7 +2,8 @@ import { DroverError, type HostId } from '@drover/protocol'
 import type { Context } from '../context.ts'
 import { wordOf } from '../copies/word-of.ts'
 import type { ClusterRow } from '../store/clusters.ts'
-import { type Candidate, type Flaw, judgeSnapshots, seedsOf, serversOf } from './judge-snapshots.ts'
+import type { EarlierCopy } from '../store/copies.ts'
+import { type Candidate, type Flaw, fromCopy, judgeSnapshots, seedsOf, serversOf } from './judge-snapshots.ts'
 
 /** A snapshot that is dated later than the chosen one, and why it wasn't chosen. */
 export type PassedOver = Candidate & { readonly flaw: Flaw }
@@ -51,6 +52,29 @@ export const restorePointOf = async (
   return { ...chosen, passedOver }
 }
 
+/** What to restore. `earlier` is the backup that `name` means, where that is of an earlier cluster. */
+export type Wanted = {
+  readonly name: string | null
+  readonly onto?: HostId
+  readonly earlier?: EarlierCopy | undefined
+}
+
+const chooseEarlier = (
+  context: Context,
+  cluster: ClusterRow,
+  { earlier, onto }: { readonly earlier: EarlierCopy; readonly onto: HostId | undefined },
+): Chosen => {
+  const seeds = onto === undefined ? seedsOf(context, cluster) : [onto]
+  const [found] = fromCopy(context, { cluster, seeds }, earlier)
+  if (found === undefined)
+    throw new DroverError(
+      'resource.conflict',
+      `the servers of ${cluster.name} have another snapshot called ${earlier.snapshot.name}: delete that one first`,
+    )
+  requireRestorable(found, seeds)
+  return { ...found, passedOver: [] }
+}
+
 /**
  * The snapshot of a name, or the restore point where that is null. Throws snapshot.* where there is none, or
  * the host would refuse it. `onto`: a new host that goes on with it, which has to come from a copy.
@@ -58,8 +82,9 @@ export const restorePointOf = async (
 export const chooseSnapshot = async (
   context: Context,
   cluster: ClusterRow,
-  { name, onto }: { readonly name: string | null; readonly onto?: HostId },
+  { name, onto, earlier }: Wanted,
 ): Promise<Chosen> => {
+  if (earlier !== undefined) return chooseEarlier(context, cluster, { earlier, onto })
   const point = name === null ? await restorePointOf(context, cluster, onto) : null
   if (point !== null) return point
   const all = judgeSnapshots(context, cluster, onto)

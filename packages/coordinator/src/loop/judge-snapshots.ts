@@ -22,7 +22,7 @@ import { snapshotsOn } from '../world/told-snapshots.ts'
 export type Flaw =
   | { readonly kind: 'refused'; readonly code: ErrorCode; readonly reason: string }
   | { readonly kind: 'unavailable'; readonly host: HostId; readonly reason: string }
-  | { readonly kind: 'degraded' | 'misdated' | 'earlier-cluster' | 'unconfirmed'; readonly reason: string }
+  | { readonly kind: 'degraded' | 'misdated' | 'unconfirmed'; readonly reason: string }
 
 /**
  * A snapshot, and the server that would restore it. `fetch` is set where it comes from the coordinator's
@@ -75,9 +75,7 @@ const refusalOf = (context: Context, cluster: ClusterRow, { snapshot, seed }: So
   return refused('snapshot.version', `was taken by k3s ${version}, but the server has ${have}`)
 }
 
-const doubtOf = ({ world, now }: Context, cluster: ClusterRow, { snapshot, fetch }: Source): Flaw | null => {
-  if (fetch !== null && snapshot.at < cluster.createdAt)
-    return { kind: 'earlier-cluster', reason: 'is older than the cluster' }
+const doubtOf = ({ world, now }: Context, { snapshot }: Source): Flaw | null => {
   if (snapshot.grade === 'degraded')
     return { kind: 'degraded', reason: "was taken while its server wasn't healthy" }
   return hasWrongDate(world, snapshot, now())
@@ -101,7 +99,7 @@ const heldOn = (context: Context, { cluster, seeds }: Scope, host: HostId): read
     const source = { snapshot, fetch: null, seed: host }
     return {
       ...source,
-      flaw: refusalOf(context, cluster, source) ?? unavailable ?? doubtOf(context, cluster, source),
+      flaw: refusalOf(context, cluster, source) ?? unavailable ?? doubtOf(context, source),
     }
   })
 }
@@ -110,7 +108,7 @@ const heldOn = (context: Context, { cluster, seeds }: Scope, host: HostId): read
  * A copy is fetched by a server that has no other snapshot of its name. Only that host can tell whether a
  * token opens it.
  */
-const fromCopy = (
+export const fromCopy = (
   context: Context,
   { cluster, seeds }: Scope,
   { snapshot, damage }: KnownCopy,
@@ -122,15 +120,12 @@ const fromCopy = (
   if (seed === undefined) return []
   const source = { snapshot: { ...snapshot, opens: namesake(seed)?.opens ?? true }, fetch: snapshot, seed }
   const damaged = damage === undefined ? null : refused('copy.damaged', `has no intact copy: ${damage}`)
-  return [
-    { ...source, flaw: damaged ?? refusalOf(context, cluster, source) ?? doubtOf(context, cluster, source) },
-  ]
+  return [{ ...source, flaw: damaged ?? refusalOf(context, cluster, source) ?? doubtOf(context, source) }]
 }
 
 const RANK: readonly (Flaw['kind'] | undefined)[] = [
   undefined,
   'misdated',
-  'earlier-cluster',
   'degraded',
   'unavailable',
   'refused',

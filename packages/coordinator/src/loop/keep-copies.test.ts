@@ -244,8 +244,8 @@ describe('a copy and its snapshot', () => {
       [OTHER, null],
       [NAME, null],
     ])
-    // The newest good one of this life of the cluster: these are older than it is.
-    expect((await post('clusters/home/restoration', { snapshot: null })).status).toBe(404)
+    // The copy is this cluster's by its UID, although the host dated it before the cluster's creation.
+    expect((await post('clusters/home/restoration', { snapshot: null })).status).toBe(201)
     const forecast = await post('clusters/home/restoration', { snapshot: OTHER })
     expect(forecast.text).toContain('snapshot.fetch')
     await approve(forecast)

@@ -12,7 +12,7 @@ import type { Context } from '../context.ts'
 import { finding } from '../core/planner/findings/finding.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import { clusterOf, hostByName } from '../world/world.ts'
-import { chooseSnapshot, type Chosen } from './choose-snapshot.ts'
+import { chooseSnapshot, type Chosen, type Wanted } from './choose-snapshot.ts'
 import { withTokenOf } from './cluster-tokens.ts'
 import { datastoreIn } from './judge-snapshots.ts'
 import { settleNow } from './make-forecast.ts'
@@ -76,11 +76,19 @@ const withoutHosts = (settled: Settled, gone: readonly HostId[]): Settled => {
 export const moveOnto = async (
   context: Context,
   cluster: ClusterRow,
-  about: { readonly onto: string; readonly snapshot: string | null; readonly by: string },
+  about: Pick<Wanted, 'earlier'> & {
+    readonly onto: string
+    readonly snapshot: string | null
+    readonly by: string
+  },
 ): Promise<Moved> => {
   const onto = freeHost(context, cluster, about.onto)
   const gone = lostServers(context, cluster)
-  const chosen = await chooseSnapshot(context, cluster, { name: about.snapshot, onto })
+  const chosen = await chooseSnapshot(context, cluster, {
+    name: about.snapshot,
+    onto,
+    earlier: about.earlier,
+  })
   const { snapshot, fetch } = chosen
   const { accept } = cluster.spec.servers
   const servers = { names: [about.onto], count: 1, ...(accept === undefined ? {} : { accept }) }

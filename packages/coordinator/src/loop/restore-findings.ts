@@ -2,12 +2,15 @@ import { type Finding, say, type Time } from '@drover/protocol'
 import { span } from '@drover/protocol/say'
 import type { Context } from '../context.ts'
 import { finding } from '../core/planner/findings/finding.ts'
+import type { EarlierCopy } from '../store/copies.ts'
 import { nameOf } from '../world/name-of.ts'
 import type { Chosen, PassedOver } from './choose-snapshot.ts'
 
 /** The options of a restore, as the person gave them; `snapshot` is null for `--latest`. */
 export type RestoreOptions = {
   readonly snapshot: string | null
+  /** The backup that `snapshot` names, where that is of an earlier cluster of this name. */
+  readonly earlier?: EarlierCopy | undefined
   readonly without?: readonly string[]
   /** A host that has no part in the cluster: it goes on in the place of all servers. */
   readonly onto?: string | undefined
@@ -50,6 +53,7 @@ export const restoreFindings = (
     flaw?.kind === 'misdated'
       ? finding('asks', say('finding.restore-age-unknown', args))
       : finding('note', say('finding.restore-age', { ...args, age: span(context.now() - snapshot.at) })),
+    ...(options.earlier === undefined ? [] : [finding('asks', say('finding.restore-earlier-cluster', args))]),
     ...(options.snapshot === null ? [finding('note', say('finding.restore-latest'))] : []),
     finding('note', say('finding.restore-stale-nodes')),
     ...passedOver.map((one) => passedOverFinding(context, one, options)),

@@ -67,7 +67,7 @@ export const askRestore = async (
   return context.turn(async () => {
     refuseActive(context, cluster)
     if (about.onto !== undefined) return restoreOnto(context, cluster, { ...about, onto: about.onto })
-    const chosen = await chooseSnapshot(context, cluster, { name: about.snapshot })
+    const chosen = await chooseSnapshot(context, cluster, { name: about.snapshot, earlier: about.earlier })
     const { snapshot, seed } = chosen
     const fetch = chosen.fetch ?? backupOf(context.world, snapshot)
     const without = (about.without ?? []).map((name) => awayIn(context, cluster, name)).toSorted()

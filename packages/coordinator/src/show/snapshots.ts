@@ -1,5 +1,6 @@
-import type { SnapshotShown } from '@drover/protocol'
+import type { SnapshotFact, SnapshotShown } from '@drover/protocol'
 import { copyKey } from '../store/copies.ts'
+import { listedName } from '../world/find-copy.ts'
 import type { World } from '../world/world.ts'
 
 /** The snapshots that hosts have reported and the copies that are here, newest first. */
@@ -15,8 +16,25 @@ export const showSnapshots = (world: World): SnapshotShown[] => {
       copied: damage === undefined ? since : null,
       ...(damage === undefined ? {} : { damage }),
     }))
-  return [...held, ...alone].toSorted((a, b) => b.at - a.at)
+  return [...held, ...alone, ...earlierBackups(world)].toSorted((a, b) => b.at - a.at)
 }
+
+const earlierBackups = (world: World): readonly SnapshotShown[] =>
+  [...world.earlierCopies.values()].map((copy) => ({
+    ...copy.snapshot,
+    name: listedName(world, copy),
+    opens: null,
+    host: null,
+    copied: copy.since,
+    earlierCluster: true,
+  }))
+
+/**
+ * Hosts keep the snapshots of a deleted cluster. They are older than its successor, whose token doesn't open
+ * them.
+ */
+const isLeftOver = ({ clusters }: World, { cluster, opens, at }: SnapshotFact): boolean =>
+  !opens && at < (clusters.get(cluster)?.createdAt ?? 0)
 
 const placeOf = ({ cluster, name, sha256 }: Pick<SnapshotShown, 'cluster' | 'name' | 'sha256'>): string =>
   `${cluster} ${name} ${sha256}`
@@ -29,6 +47,7 @@ const heldSnapshots = (world: World): readonly SnapshotShown[] =>
         ...snapshot,
         host: name,
         copied: copiedAt(world, snapshot),
+        ...(isLeftOver(world, snapshot) ? { earlierCluster: true as const } : {}),
       })),
     )
 

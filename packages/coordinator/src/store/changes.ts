@@ -2,7 +2,7 @@ import type { Event } from '@drover/protocol'
 import type { KnownCopy } from '../core/copies/choose-copies.ts'
 import { type ApiTokenRow, writeApiToken } from './api-tokens.ts'
 import { type ClusterRow, deleteCluster, writeCluster } from './clusters.ts'
-import { type CopyPlace, deleteCopy, writeCopy } from './copies.ts'
+import { type CopyPlace, deleteCopy, deleteEarlierCopy, type EarlierCopy, writeCopy } from './copies.ts'
 import type { Db } from './db.ts'
 import { appendEvent, type NewEvent } from './events.ts'
 import { insertFiring } from './firings.ts'
@@ -41,6 +41,7 @@ export type Rows = {
   /** Copies of snapshots that are here, whole. */
   readonly copies: KnownCopy
   readonly deletedCopies: CopyPlace
+  readonly deletedEarlierCopies: EarlierCopy
   readonly apiTokens: ApiTokenRow
   /** Clusters that are forgotten, by name. */
   readonly deletedClusters: string
@@ -69,6 +70,7 @@ const WRITERS: { readonly [N in keyof Rows]: (trx: Db, row: Rows[N]) => Promise<
   waits: writeWaits,
   copies: writeCopy,
   deletedCopies: deleteCopy,
+  deletedEarlierCopies: deleteEarlierCopy,
   apiTokens: writeApiToken,
   deletedClusters: deleteCluster,
 }

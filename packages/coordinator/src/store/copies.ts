@@ -2,8 +2,14 @@ import type { HostId } from '@drover/protocol'
 import type { CopyWord, KnownCopy } from '../core/copies/choose-copies.ts'
 import type { Db } from './db.ts'
 
-/** A whole copy as it lies in its store: what it is of and since when it is there. */
-export type CopyFile = Pick<KnownCopy, 'snapshot' | 'since'>
+/**
+ * A whole copy as it lies in its store: what it is of and since when it is there. Copies that an older
+ * release stored have no UID until they are assigned.
+ */
+export type CopyFile = Pick<KnownCopy, 'snapshot' | 'since'> & { readonly uid?: string }
+
+/** A copy of a deleted cluster whose name another cluster has taken since. */
+export type EarlierCopy = KnownCopy & { readonly uid: string }
 
 /** What a copy is known by in memory. */
 export const copyKey = (cluster: string, name: string): string => `${cluster}/${name}`
@@ -27,11 +33,25 @@ export const deleteCopy = async (db: Db, { cluster, name }: CopyPlace): Promise<
   await db.deleteFrom('copy').where('cluster', '=', cluster).where('name', '=', name).execute()
 }
 
+/** Forgets the origin of an earlier cluster's copy, unless the row is already of another snapshot. */
+export const deleteEarlierCopy = async (db: Db, { snapshot }: EarlierCopy): Promise<void> => {
+  const { cluster, name, sha256 } = snapshot
+  await db
+    .deleteFrom('copy')
+    .where('cluster', '=', cluster)
+    .where('name', '=', name)
+    .where('sha256', '=', sha256)
+    .execute()
+}
+
 /**
  * The copies of these files, each with its origin; of one that nobody stored only its name says whether it
  * was asked for.
  */
-export const readCopies = async (db: Db, files: readonly CopyFile[]): Promise<readonly KnownCopy[]> => {
+export const readCopies = async (
+  db: Db,
+  files: readonly CopyFile[],
+): Promise<readonly (KnownCopy & CopyFile)[]> => {
   const rows = await db.selectFrom('copy').selectAll().execute()
   const origins = new Map(
     rows.map(({ cluster, name, sha256, host_id, word }) => [
@@ -39,12 +59,11 @@ export const readCopies = async (db: Db, files: readonly CopyFile[]): Promise<re
       { from: host_id as HostId | null, word },
     ]),
   )
-  return files.map(({ snapshot, since }) => {
-    const { cluster, name, sha256 } = snapshot
+  return files.map((file) => {
+    const { cluster, name, sha256 } = file.snapshot
     const word: CopyWord = name.startsWith('manual-') ? 'asked' : 'alone'
     return {
-      snapshot,
-      since,
+      ...file,
       ...(origins.get(`${copyKey(cluster, name)} ${sha256}`) ?? { from: null, word }),
     }
   })

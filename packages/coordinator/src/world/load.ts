@@ -1,6 +1,5 @@
 import type { HostId, Time } from '@drover/protocol'
 import { readClusters } from '../store/clusters.ts'
-import { type CopyFile, copyKey, readCopies } from '../store/copies.ts'
 import type { Db } from '../store/db.ts'
 import { readFirings } from '../store/firings.ts'
 import { type HostRow, readHosts } from '../store/hosts.ts'
@@ -9,12 +8,10 @@ import { readOpenRequests } from '../store/requests.ts'
 import { readLastRuns } from '../store/runs.ts'
 import { readWaits } from '../store/waits.ts'
 import { readFreeSpace } from './free-space.ts'
+import { type CopyFiles, loadCopies } from './load-copies.ts'
 import { emptyWorld, type OpenWorld, type World } from './world.ts'
 
 const RECENT = 600_000
-
-/** What lies in the store of copies. */
-type CopyFiles = { readonly list: () => Promise<readonly CopyFile[]> }
 
 /**
  * What was told of a host, as if now at the latest: where the clock was set back between two starts, nothing
@@ -65,7 +62,6 @@ export const loadWorld = async (db: Db, now: Time, copies: CopyFiles): Promise<W
   for (const { cluster, key, since } of await readWaits(db)) {
     world.waiting.set(cluster, new Map([...(world.waiting.get(cluster) ?? []), [key, Math.min(since, now)]]))
   }
-  for (const copy of await readCopies(db, await copies.list()))
-    world.copies.set(copyKey(copy.snapshot.cluster, copy.snapshot.name), copy)
+  await loadCopies(db, world, copies)
   return world
 }

@@ -8,6 +8,18 @@ import type { OpenWorld, World } from './world.ts'
 /** Of this the world holds nothing. */
 const stored = (): void => undefined
 
+/** A new cluster has no copies. Those of a deleted cluster of its name stay with that cluster's UID. */
+const takeName = ({ copies, copyOwners, earlierCopies }: OpenWorld, cluster: Rows['clusters']): void => {
+  const uid = copyOwners.get(cluster.name) ?? cluster.uid
+  copyOwners.set(cluster.name, cluster.uid)
+  if (uid === cluster.uid) return
+  for (const [key, copy] of copies)
+    if (copy.snapshot.cluster === cluster.name) {
+      copies.delete(key)
+      earlierCopies.set(copyKey(uid, copy.snapshot.name), { ...copy, uid })
+    }
+}
+
 /** What the world holds of each noun that can be changed. */
 const PATCHES: { readonly [N in keyof Rows]: (world: OpenWorld, row: Rows[N]) => void } = {
   tokenUses: stored,
@@ -28,7 +40,10 @@ const PATCHES: { readonly [N in keyof Rows]: (world: OpenWorld, row: Rows[N]) =>
     freeSpace.delete(host.id)
     known.hosts.delete(host.id)
   },
-  clusters: ({ clusters }, cluster) => void clusters.set(cluster.name, cluster),
+  clusters: (world, cluster) => {
+    world.clusters.set(cluster.name, cluster)
+    takeName(world, cluster)
+  },
   runs: ({ runs }, run) => {
     // A report may still come for a run that another one has taken the place of.
     const isNewest = run.endedAt === null || (runs.get(run.cluster)?.id ?? run.id) === run.id
@@ -50,6 +65,8 @@ const PATCHES: { readonly [N in keyof Rows]: (world: OpenWorld, row: Rows[N]) =>
   waits: ({ waiting }, { cluster, since }) => void waiting.set(cluster, since),
   copies: ({ copies }, copy) => void copies.set(copyKey(copy.snapshot.cluster, copy.snapshot.name), copy),
   deletedCopies: ({ copies }, { cluster, name }) => void copies.delete(copyKey(cluster, name)),
+  deletedEarlierCopies: ({ earlierCopies }, { uid, snapshot }) =>
+    void earlierCopies.delete(copyKey(uid, snapshot.name)),
   deletedClusters: ({ clusters, plans, waiting, orders, networkChecks }, name) => {
     clusters.delete(name)
     networkChecks.delete(name)

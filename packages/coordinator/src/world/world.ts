@@ -18,6 +18,7 @@ import type {
 import type { CopyRefusal, CopyTries, KnownCopy } from '../core/copies/choose-copies.ts'
 import type { PlanChange } from '../core/planner/outline.ts'
 import type { ClusterRow } from '../store/clusters.ts'
+import type { EarlierCopy } from '../store/copies.ts'
 import type { HostRow, StoredInventory } from '../store/hosts.ts'
 import type { Firing } from '../store/firing.ts'
 import type { OrderRow } from '../store/orders.ts'
@@ -68,6 +69,10 @@ export type World = {
   readonly firings: ReadonlyMap<HostId, readonly Firing[]>
   /** Whole copies of snapshots that this coordinator keeps, by cluster and name. */
   readonly copies: ReadonlyMap<string, KnownCopy>
+  /** By name, the UID of the cluster that has it or had it last: `copies` are that cluster's. */
+  readonly copyOwners: ReadonlyMap<string, string>
+  /** The copies of its predecessors, by UID and name. Nothing prunes them, and no restore picks them. */
+  readonly earlierCopies: ReadonlyMap<string, EarlierCopy>
   /** Firewall rules on trial, by host. */
   readonly trials: Trials
   /** Open questions of how long connections take, by id: whom they were put to. */
@@ -149,6 +154,8 @@ export const emptyWorld = (): OpenWorld => ({
   dialled: new Map(),
   networkChecks: new Map(),
   copies: new Map(),
+  copyOwners: new Map(),
+  earlierCopies: new Map(),
   copyTries: new Map(),
   copyErrors: new Map(),
   copyRefusals: new Map(),

@@ -11,6 +11,10 @@ export const SnapshotShownSchema = z
     copied: TimeSchema.nullable().describe(
       'since when the coordinator has had a copy; null: it has no intact one',
     ),
+    earlierCluster: z
+      .literal(true)
+      .optional()
+      .describe('it is of a deleted cluster whose name another cluster has taken'),
     damage: z.string().optional().describe("only a damaged copy is left of it: why that can't be read"),
   })
   .meta({ id: 'Snapshot' })

@@ -12,6 +12,8 @@ export const BACKUP_SENTENCES = {
   'finding.restore-age':
     'snapshot {snapshot} is {age} old (taken {taken}); what was written since is set aside',
   'finding.restore-age-unknown': 'the age of snapshot {snapshot} is unknown: a wrong clock dated it {taken}',
+  'finding.restore-earlier-cluster':
+    'snapshot {snapshot} is of an earlier cluster of this name, and only opens with the server token of that cluster',
   'finding.restore-latest':
     '--latest takes the newest good snapshot that is available; with several servers, it prefers one that you asked for or that two servers reported',
   'finding.restore-stale-nodes':
@@ -39,6 +41,7 @@ export const BACKUP_FIXES = {
     'correct the clock. New scheduled snapshots replace them one by one; to delete them yourself, list them with drover get snapshots {cluster}',
   'finding.restore-age': 'nothing to do',
   'finding.restore-age-unknown': 'approve this plan only if you know that this is the snapshot you want',
+  'finding.restore-earlier-cluster': "approve this plan only if you want that cluster's data in this one",
   'finding.restore-latest': 'nothing to do',
   'finding.restore-stale-nodes': 'nothing to do',
   'finding.restore-newer': APPROVE_IF,

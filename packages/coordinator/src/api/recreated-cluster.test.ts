@@ -1,0 +1,198 @@
+import { randomBytes } from 'node:crypto'
+import { Readable } from 'node:stream'
+import { describe, expect, it } from 'vitest'
+import type { Snapshot, SnapshotShown } from '@drover/protocol'
+import { copySealer } from '@drover/protocol/node'
+import { call, type TestAnswer } from '@drover/test/kit/coordinator/call.ts'
+import { startTestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
+import { orderFetch, sealWhole, snapshotOf } from '@drover/test/kit/coordinator/copy-order.ts'
+import { driveUntil, step } from '@drover/test/kit/coordinator/drive.ts'
+import { enrolHost, makeScriptedHost } from '@drover/test/kit/coordinator/scripted-host.ts'
+import { findingsIn } from '@drover/test/kit/coordinator/use-backups.ts'
+import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
+import { copyKeyOf } from '../copies/copy-keys.ts'
+import { takeCopy } from '../copies/take-copy.ts'
+import { readJoinTokens } from '../store/join-tokens.ts'
+import { BACKUP_TASKS } from '../tasks/backups.ts'
+import { runTask } from '../tasks/runner.ts'
+
+const world = useSite()
+
+const api = (line: string, token = world.admin, body?: unknown): Promise<TestAnswer> =>
+  call(world.coordinator, line.replace(' ', ' /api/v1/') as `GET ${string}`, { token, body })
+const tenant = (owner: string): Promise<string> =>
+  world.coordinator.token('admin', { cluster: 'home', owner })
+const listed = async (token = world.admin): Promise<SnapshotShown[]> =>
+  JSON.parse((await api('GET snapshots', token)).text) as SnapshotShown[]
+
+const create = async (): Promise<string> => {
+  const run = await world.begin()
+  await world.until('done')
+  return run
+}
+
+const recreate = async (): Promise<string> => {
+  const { coordinator, site } = world
+  await world.approve(await api('POST clusters/home/deletion', world.admin, { confirm: 'home' }))
+  await driveUntil(coordinator, site, { until: () => !coordinator.context.world.clusters.has('home') })
+  await step(coordinator, site)
+  return create()
+}
+
+/** A backup arrives; its content is text, so that a download can be compared. */
+const backUp = async (name: string, at?: number): Promise<Snapshot & { readonly content: string }> => {
+  const { context, clock } = world.coordinator
+  clock.advance(1000)
+  const plain = Buffer.from(randomBytes(16).toString('hex'))
+  const snapshot: Snapshot = {
+    ...snapshotOf(plain, { name, at: at ?? clock.now() }),
+    datastore: 'sqlite',
+    version: '',
+  }
+  const sealed = sealWhole(copySealer(snapshot, copyKeyOf(context.keys.kek, snapshot)), plain)
+  await context.copies.append(snapshot, 0, Readable.from([sealed]))
+  await takeCopy(context, snapshot, world.site.hosts[0].id)
+  return { ...snapshot, content: plain.toString() }
+}
+
+const firstEvents = async (token: string): Promise<string> => {
+  const headers = { host: '10.0.0.1:8443', authorization: `Bearer ${token}` }
+  const answer = await world.coordinator.app.inject({
+    url: '/api/v1/events?after=0',
+    headers,
+    payloadAsStream: true,
+  })
+  let text = ''
+  for await (const chunk of answer.stream()) {
+    text += String(chunk)
+    if (text.includes('run.done')) break
+  }
+  answer.raw.res.destroy()
+  return text
+}
+
+describe('a cluster that has the name of a deleted one', () => {
+  it('has none of its history', async () => {
+    const old = await create()
+    const plan = String((await api(`GET runs/${old}`)).json['forecast'])
+    const request = String((await api('POST clusters/home/snapshots', world.admin, {})).json['id'])
+    const own = await recreate()
+    const token = await tenant('next')
+    for (const path of [`runs/${old}`, `forecasts/${plan}`, `requests/${request}`])
+      expect([path, (await api(`GET ${path}`, token)).status, (await api(`GET ${path}`)).status]).toEqual([
+        path,
+        404,
+        200,
+      ])
+    expect(JSON.parse((await api('GET runs', token)).text)).toMatchObject([{ id: own }])
+    expect(JSON.parse((await api('GET runs?cluster=home')).text)).toMatchObject([{ id: own }])
+    const ownPlan = String((await api(`GET runs/${own}`, token)).json['forecast'])
+    for (const text of [
+      (await api('GET forecasts', token)).text,
+      (await api('GET log', token)).text,
+      await firstEvents(token),
+    ]) {
+      expect(text).toContain(ownPlan)
+      expect(text).not.toContain(plan)
+    }
+    expect((await api('GET log')).text).toContain(plan)
+  })
+
+  it('has none of its tokens, but those that were made for its name in advance', async () => {
+    const join = (of: string): Promise<TestAnswer> =>
+      api('POST tokens', world.admin, { cluster: 'home', labels: { of } })
+    const valid = async (): Promise<unknown[]> =>
+      (await readJoinTokens(world.coordinator.context.db)).flatMap(({ cluster, labels, revokedAt }) =>
+        cluster !== null && revokedAt === null ? [labels['of']] : [],
+      )
+    await join('before')
+    await create()
+    expect(await valid()).toEqual(['before'])
+    await join('during')
+    await tenant('first')
+    const { coordinator, site } = world
+    await world.approve(await api('POST clusters/home/deletion', world.admin, { confirm: 'home' }))
+    await driveUntil(coordinator, site, { until: () => !coordinator.context.world.clusters.has('home') })
+    const late = await tenant('made-during-the-deletion')
+    await join('between')
+    await step(coordinator, site)
+    await create()
+    expect(await valid()).toEqual(['between'])
+    expect((await api('GET clusters', late)).status).toBe(401)
+    expect(JSON.parse((await api('GET access', await tenant('next'))).text)).toMatchObject([{ name: 'next' }])
+  })
+
+  it('neither sees, restores nor prunes its backups, also after a restart', async () => {
+    await create()
+    const old = await backUp('snapshot-old', world.coordinator.clock.now() + 60_000)
+    await recreate()
+    world.coordinator.clock.advance(60_000)
+    const token = await tenant('next')
+    expect(await listed(token)).toEqual([])
+    expect((await api('GET clusters/home/snapshots/snapshot-old/copy', token)).status).toBe(404)
+    expect((await api('DELETE clusters/home/snapshots/snapshot-old/copy', token)).status).toBe(404)
+    const restore = async (snapshot: string | null, by: string): Promise<unknown> =>
+      (await api('POST clusters/home/restoration', by, { snapshot })).json['code']
+    expect([await restore('snapshot-old', token), await restore(null, world.admin)]).toEqual([
+      'snapshot.unknown',
+      'snapshot.unknown',
+    ])
+    for (let count = 0; count < 9; count += 1) await backUp(`snapshot-${String(count)}`)
+    for (const task of BACKUP_TASKS) await runTask(world.coordinator.context, task)
+    await world.coordinator.stop()
+    world.coordinator = await startTestCoordinator({
+      root: world.coordinator.root,
+      clock: world.coordinator.clock,
+    })
+    expect(await listed(token)).toHaveLength(8)
+    expect((await listed()).filter(({ earlierCluster }) => earlierCluster)).toMatchObject([
+      { name: 'snapshot-old' },
+    ])
+    expect((await api('GET clusters/home/snapshots/snapshot-old/copy')).text).toBe(old.content)
+  })
+})
+
+describe('an admin of all clusters', () => {
+  it('downloads and deletes the backup of an earlier cluster, also where the present one has its name', async () => {
+    await create()
+    const old = await backUp('before-etcd-1')
+    await recreate()
+    const own = await backUp('before-etcd-1')
+    const long = `before-etcd-1.${old.sha256.slice(0, 8)}`
+    expect((await listed()).map(({ name }) => name)).toEqual(['before-etcd-1', long])
+    expect((await api(`GET clusters/home/snapshots/${long}/copy`)).text).toBe(old.content)
+    expect((await api(`DELETE clusters/home/snapshots/${long}/copy`)).json).toEqual({ deleted: long })
+    expect((await world.coordinator.context.copies.list()).map(({ snapshot }) => snapshot.sha256)).toEqual([
+      own.sha256,
+    ])
+    expect((await listed()).map(({ name }) => name)).toEqual(['before-etcd-1'])
+    expect((await api('GET log', await tenant('next'))).text).not.toMatch(
+      /deleted|was removed|before-etcd-1\./,
+    )
+  })
+
+  it('restores the backup of an earlier cluster by its name, with a warning', async () => {
+    await create()
+    const { content, ...old } = await backUp('snapshot-old')
+    await recreate()
+    const plan = await api('POST clusters/home/restoration', world.admin, { snapshot: 'snapshot-old' })
+    expect(findingsIn(plan).map(({ code }) => code)).toContain('finding.restore-earlier-cluster')
+    expect(plan.text).toContain('snapshot.fetch')
+    const { path, authorization } = await orderFetch(world.coordinator, world.site.hosts[0], old)
+    expect((await call(world.coordinator, `GET ${path}/file`, { headers: { authorization } })).text).toBe(
+      content,
+    )
+  })
+})
+
+it('restore --onto gives a token for one cluster the same answer for every host', async () => {
+  await create()
+  await enrolHost(world.coordinator, makeScriptedHost({ name: 'spare', ip: '10.0.0.22' }))
+  const token = await tenant('tenant')
+  const answers = []
+  for (const onto of ['spare', 'node-2', 'unknown']) {
+    const { status, json } = await api('POST clusters/home/restoration', token, { snapshot: null, onto })
+    answers.push(`${String(status)} ${String(json['message'])}`)
+  }
+  expect([...new Set(answers)]).toEqual([expect.stringMatching(/^403 your token is only for cluster home/)])
+})

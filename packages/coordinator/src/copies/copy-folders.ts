@@ -1,0 +1,80 @@
+import { randomUUID } from 'node:crypto'
+import { mkdir, open, readdir, readFile, rename, stat, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { NameSchema } from '@drover/protocol'
+
+/** A folder of backups and the cluster that it belongs to. Folders of older releases have no UID yet. */
+export type CopyFolder = { readonly path: string; readonly cluster: string; readonly uid?: string }
+
+/** A cluster's UID is its name, a dot and a suffix. */
+const UID = /^([a-z0-9][a-z0-9-]*)\.[a-z0-9-]+$/
+
+/** The result, or `absent` where the path doesn't exist. Any other error is thrown. */
+export const unlessMissing = <T, A>(work: Promise<T>, absent: A): Promise<T | A> =>
+  work.catch((error: NodeJS.ErrnoException) => {
+    if (error.code === 'ENOENT') return absent
+    throw error
+  })
+
+/** Creates a folder that only the coordinator can read. */
+export const makeFolder = (path: string): Promise<unknown> => mkdir(path, { recursive: true, mode: 0o700 })
+
+/** Makes the renames in a folder durable. */
+export const syncFolder = async (path: string): Promise<void> => {
+  const folder = await open(path, 'r')
+  await folder.sync().finally(() => folder.close())
+}
+
+const isFolder = async (path: string): Promise<boolean> =>
+  (await unlessMissing(stat(path), null))?.isDirectory() === true
+
+/** The folder that has the name of a cluster. Throws for a name that could lead elsewhere. */
+export const namedFolder = (root: string, cluster: string): string => join(root, NameSchema.parse(cluster))
+
+/** The folder that has the UID of a cluster as its name. */
+export const uidFolder = (root: string, uid: string): string => {
+  if (!UID.test(uid)) throw new Error(`${uid} isn't the UID of a cluster`)
+  return join(root, uid)
+}
+
+const ownerFile = (root: string, cluster: string): string => `${namedFolder(root, cluster)}.owner`
+
+/** The UID of the cluster that owns the folder of this name; null where none has claimed it. */
+export const readOwner = async (root: string, cluster: string): Promise<string | null> => {
+  const uid = (await unlessMissing(readFile(ownerFile(root, cluster), 'utf8'), '')).trim()
+  return UID.exec(uid)?.[1] === cluster ? uid : null
+}
+
+/**
+ * Where the backups of a cluster are. The first cluster of a name has the folder `NAME`, as in all releases,
+ * and the file `NAME.owner` holds its UID. Later ones have the folder `UID`. So the disk alone says whose a
+ * backup is, whichever database has been restored.
+ */
+export const folderOf = async (root: string, cluster: string, uid: string | undefined): Promise<string> => {
+  if (uid === undefined) return namedFolder(root, cluster)
+  const isLater = (await isFolder(uidFolder(root, uid))) || ((await readOwner(root, cluster)) ?? uid) !== uid
+  return isLater ? uidFolder(root, uid) : namedFolder(root, cluster)
+}
+
+/** Makes a cluster the owner of the folder of its name, if that has none and the cluster has no other. */
+export const claimFolder = async (root: string, cluster: string, uid: string): Promise<void> => {
+  if ((await readOwner(root, cluster)) !== null || (await isFolder(uidFolder(root, uid)))) return
+  const partial = join(root, `.${randomUUID()}`)
+  await writeFile(partial, `${uid}\n`, { mode: 0o600, flush: true })
+  await rename(partial, ownerFile(root, cluster))
+  await syncFolder(root)
+}
+
+const describe = async (root: string, name: string): Promise<CopyFolder[]> => {
+  const [path, later] = [join(root, name), UID.exec(name)?.[1]]
+  if ((later === undefined && !NameSchema.safeParse(name).success) || !(await isFolder(path))) return []
+  if (later !== undefined) return [{ path, cluster: later, uid: name }]
+  const uid = await readOwner(root, name)
+  return [{ path, cluster: name, ...(uid === null ? {} : { uid }) }]
+}
+
+/** All folders of backups. Anything else, such as `lost+found`, is not opened. */
+export const listFolders = async (root: string): Promise<readonly CopyFolder[]> => {
+  const names = await unlessMissing(readdir(root), [])
+  return (await Promise.all(names.map((name) => describe(root, name)))).flat()
+}
