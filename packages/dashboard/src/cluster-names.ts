@@ -10,6 +10,6 @@ export const unusedName = (taken: readonly string[]): string => {
 }
 
 /** Why a new cluster can't have this name; false where it can. */
-export const nameConflict = (name: string, taken: readonly string[]): string | false =>
+export const nameConflict = (name: string, taken: readonly string[] = []): string | false =>
   taken.includes(name) &&
   `Cluster ${name} exists already. Choose another name, such as ${unusedName(taken)}. To change ${name}, open its Spec tab.`

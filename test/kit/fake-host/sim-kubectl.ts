@@ -83,7 +83,7 @@ const changeNode = (world: SimWorld, [verb, ...words]: readonly string[]): RunRe
   if (verb === 'label') return label(world, node, change)
   if (verb === 'patch') return patch(world, node, more)
   setCordon(world, node, verb === 'cordon')
-  return ran(0, `node/${node} ${verb ?? ''}ed\n`)
+  return ran(0, `node/${node} ${String(verb)}ed\n`)
 }
 
 /** What the API of a simulated host answers to its administrator. */

@@ -16,7 +16,7 @@ type Props = {
 }
 
 /** A spec that can be edited and planned; errors lead to their line. */
-export const SpecEditor = ({ spec, cluster, adopts = false, taken = [] }: Props) => {
+export const SpecEditor = ({ spec, cluster, adopts = false, taken }: Props) => {
   const [text, field, mayEdit] = [useField(spec.text), useRef<HTMLTextAreaElement>(null), useRight('operate')]
   const [faults, setFaults] = useState<readonly Fault[]>([])
   const [upgrades, setUpgrades] = useState(false)
