@@ -9,6 +9,7 @@ import type { SiteWorld } from './use-site.ts'
 /** Copies the database as it is, without the mark that Drover's own backups have. Returns the file. */
 export const copyDatabase = async ({ coordinator: { root, context } }: SiteWorld): Promise<string> => {
   const file = join(root, 'older.db')
+  rmSync(file, { force: true })
   await sql`vacuum into ${file}`.execute(context.db)
   return file
 }

@@ -29,6 +29,7 @@ import { makeHost, type TestHost } from '../wire/identity.ts'
 import { answerProbes } from './answer-probes.ts'
 import type { TestCoordinator } from './coordinator.ts'
 import { joinTokenFor, type Limits } from './join-token.ts'
+import { withAdoptedTokens } from './seal-tokens.ts'
 
 /** A host that does what orders say by their predicted effects, and says so; its truth outlives a coordinator. */
 export type ScriptedHost = {
@@ -286,7 +287,8 @@ export const tellOutbox = async (coordinator: TestCoordinator, host: ScriptedHos
   const session = coordinator.hub.session(host.id)
   if (session === undefined) return
   for (const [id, report] of host.outbox) {
-    await coordinator.handlers.report(session, report, arrival(`r-${id}`))
+    const full = await withAdoptedTokens(host.ledger, report)
+    await coordinator.handlers.report(session, full, arrival(`r-${id}`))
     host.outbox.delete(id)
   }
 }

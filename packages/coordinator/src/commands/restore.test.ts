@@ -74,7 +74,7 @@ const kept = (): string[] =>
 /** A process that writes and is killed leaves a -wal behind, with all that it wrote last. */
 const dieWriting = async (database: string): Promise<void> => {
   const script = `const raw = new (require('better-sqlite3'))(${JSON.stringify(database)})
-    raw.pragma('wal_autocheckpoint = 0'); raw.exec("insert into setting values ('last', '1')"); console.log('written'); setInterval(() => 0, 1000)`
+    raw.pragma('wal_autocheckpoint = 0'); raw.exec("insert into setting (key, value) values ('last', '1')"); console.log('written'); setInterval(() => 0, 1000)`
   const child = spawn(process.execPath, ['-e', script], {
     cwd: import.meta.dirname,
     stdio: ['ignore', 'pipe', 'inherit'],

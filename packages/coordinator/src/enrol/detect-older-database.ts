@@ -1,4 +1,5 @@
 import type { HelloBody } from '@drover/protocol/wire'
+import { commitTold } from '../commit.ts'
 import type { Context } from '../context.ts'
 import { beginHold, saveRestore } from '../loop/restore-hold.ts'
 import type { HostRow } from '../store/hosts.ts'
@@ -9,10 +10,22 @@ const MAX_LEAD = 1_000_000
 
 const isAhead = (value: number, ours: number): boolean => value > ours && value - ours <= MAX_LEAD
 
-/** A host's fence counts the orders signed for it, and its journal those that it accepted. */
-const hasUnknownOrders = async ({ db }: Context, host: HostRow, hello: HelloBody): Promise<boolean> => {
-  const signed = await readFence(db, `host/${host.id}`)
-  return host.journalCount <= signed && isAhead(hello.journalHead.count, signed)
+type Evidence = { readonly host: HostRow; readonly hello: HelloBody; readonly hasUnknownOrders: boolean }
+
+const holdOnEvidence = async (
+  context: Context,
+  { host, hello, hasUnknownOrders }: Evidence,
+): Promise<void> => {
+  const lastSeen = host.lastSeen ?? 0
+  // From its second greeting on, a host has this start's epoch from us.
+  if (lastSeen >= context.startedAt) return
+  const epochSeen = isAhead(hello.maxEpochSeen, context.epoch - 1) ? hello.maxEpochSeen : 0
+  if (epochSeen === 0 && !hasUnknownOrders) return
+  const { restore } = context.world.recovery
+  // The last restore explains a host that has been away since before it.
+  if (restore === null || lastSeen >= restore.since)
+    await beginHold(context, { detectedBy: host.name, epochSeen })
+  else if (epochSeen > restore.epochSeen) await saveRestore(context, { ...restore, epochSeen })
 }
 
 /**
@@ -25,14 +38,13 @@ export const detectOlderDatabase = async (
   host: HostRow,
   hello: HelloBody,
 ): Promise<void> => {
-  const lastSeen = host.lastSeen ?? 0
-  // From its second greeting on, a host has this start's epoch from us.
-  if (host.state !== 'active' || lastSeen >= context.startedAt) return
-  const epochSeen = isAhead(hello.maxEpochSeen, context.epoch - 1) ? hello.maxEpochSeen : 0
-  if (epochSeen === 0 && !(await hasUnknownOrders(context, host, hello))) return
-  const { restore } = context.world.recovery
-  // The last restore explains a host that has been away since before it.
-  if (restore === null || lastSeen >= restore.since)
-    await beginHold(context, { detectedBy: host.name, epochSeen })
-  else if (epochSeen > restore.epochSeen) await saveRestore(context, { ...restore, epochSeen })
+  if (host.state !== 'active') return
+  // A host's fence counts the orders signed for it, and its journal those that it accepted.
+  const resource = `host/${host.id}`
+  const [signed, accepted] = [await readFence(context.db, resource), hello.journalHead.count]
+  const hasLead = isAhead(accepted, signed)
+  // A lead that it had at its last greeting is older than this database: it was enrolled before, for example.
+  await holdOnEvidence(context, { host, hello, hasUnknownOrders: hasLead && host.journalCount <= signed })
+  // With both counters level again, the next older copy shows too.
+  if (hasLead) await commitTold(context, { fences: [{ resource, value: accepted }] })
 }

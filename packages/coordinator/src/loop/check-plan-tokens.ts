@@ -15,6 +15,7 @@ import {
   tokenHolders,
   withRotations,
 } from '../world/token-holders.ts'
+import { membersOf } from '../world/world.ts'
 import { tokensFor } from './cluster-tokens.ts'
 import { explainTokenGap, findTokenGap } from './token-gap.ts'
 
@@ -52,10 +53,24 @@ const tokenFinding = async (
   return host === null ? null : error(cluster, host)
 }
 
+/** A server that is in a later incarnation than a plan refuses all of its orders. */
+const findRestoredLater = ({ world }: Context, { cluster, settled }: Forecast): readonly Finding[] => {
+  const host = membersOf(world, settled.roles).find(({ id, facts }) => {
+    const claim = facts?.value.facts.claim
+    return (
+      settled.roles[id] === 'server' && claim?.cluster === cluster && claim.incarnation > settled.incarnation
+    )
+  })
+  return host === undefined || world.live.get(host.id)?.online !== true
+    ? []
+    : [{ level: 'fatal', said: say('finding.restored-later', { cluster, host: host.name }), on: [] }]
+}
+
 /** A plan with an error added if the hosts use tokens that the coordinator lacks. A deletion needs none. */
 export const withTokenFinding = async (context: Context, plan: Forecast): Promise<Forecast> => {
   const found = await tokenFinding(context, plan)
-  return found === null ? plan : { ...plan, findings: [...plan.findings, found] }
+  const added = [...(found === null ? [] : [found]), ...findRestoredLater(context, plan)]
+  return added.length === 0 ? plan : { ...plan, findings: [...plan.findings, ...added] }
 }
 
 /** Whether a plan would undo a rotation. Only a snapshot restore may do so, and that raises the incarnation. */

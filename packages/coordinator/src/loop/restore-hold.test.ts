@@ -101,12 +101,15 @@ describe('an older data folder that was copied back by hand', () => {
     expect(await report()).toMatchObject({ held: false, since: null })
   })
 
-  it("isn't reported again by a host that returns after the confirmation", async () => {
+  it("isn't suspected when a host returns after a confirmed restore, but is detected the next time", async () => {
     await create()
     await restoreBackup(world, await copyDatabase(world))
     await confirm((await report()).digest)
     await greet(journal(99))
     expect(await report()).toMatchObject({ held: false })
+    await copyBackByHand(world, await copyDatabase(world))
+    await greet(journal(100))
+    expect(await report()).toMatchObject({ held: true, detectedBy: 'node-1' })
   })
 })
 

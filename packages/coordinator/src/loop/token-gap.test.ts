@@ -1,9 +1,10 @@
-import { type Order, sealContextOf, tokensContextOf } from '@drover/protocol'
-import { fromText, fromUtf8, openSealed, sealSecret, tokenPrint, toText, utf8 } from '@drover/protocol/node'
+import { type Order, sealContextOf } from '@drover/protocol'
+import { fromText, fromUtf8, openSealed, tokenPrint, utf8 } from '@drover/protocol/node'
 import { call } from '@drover/test/kit/coordinator/call.ts'
 import { connectSite, runState, SMALL, step } from '@drover/test/kit/coordinator/drive.ts'
 import { copyDatabase, restoreBackup } from '@drover/test/kit/coordinator/restore-backup.ts'
 import { connectHost, newOrders } from '@drover/test/kit/coordinator/scripted-host.ts'
+import { sealTokens } from '@drover/test/kit/coordinator/seal-tokens.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { greetingOf } from '@drover/test/kit/wire/greeting.ts'
 import { describe, expect, it } from 'vitest'
@@ -41,9 +42,7 @@ const answerRead = async (tokens: object | null): Promise<void> => {
   const [order, ...others] = newOrders(coordinator, server).filter(({ kind }) => kind !== 'snapshot.copy')
   if (order === undefined) throw new Error('the server has no new order')
   expect([order.kind, others]).toEqual(['tokens.read', []])
-  const key = fromText(order.answerTo ?? '') ?? utf8('')
-  const sealed = toText(await sealSecret(utf8(JSON.stringify(tokens)), tokensContextOf(order), key))
-  const result = { sealed, held: { ...server.facts.config?.held } }
+  const result = { sealed: await sealTokens(order, tokens), held: { ...server.facts.config?.held } }
   server.ledger.push(order)
   server.outbox.set(order.id, {
     order: order.id,
@@ -148,6 +147,18 @@ describe('with a backup from before the cluster', () => {
     await world.until('done')
     expect([configs() > before, await written()]).toEqual([true, tokens])
   })
+})
+
+it('with a backup from before a snapshot restore, a plan is refused, because the hosts would refuse its orders', async () => {
+  await create()
+  const [server] = world.site.hosts
+  await forget(async () => {
+    const { claim } = server.facts
+    server.facts = { ...server.facts, claim: claim && { ...claim, incarnation: 2 } }
+  })
+  const plan = await world.forecast(CHANGED)
+  expect(plan.text).toContain('finding.restored-later')
+  expect((await world.approve(plan)).json).toMatchObject({ code: 'forecast.fatal' })
 })
 
 describe('with a different token of the same revision', () => {

@@ -16,6 +16,8 @@ export const RECOVERY_SENTENCES = {
     "{host} uses a token or key of {cluster} that the coordinator doesn't have, and reading the tokens from {server} failed: {message}",
   'finding.tokens-old-agent':
     "{host} uses a token or key of {cluster} that the coordinator doesn't have, and the Drover agent on {server} is too old to report it",
+  'finding.restored-later':
+    "{host} has been through a snapshot restore of {cluster} that the coordinator's database doesn't know, and would refuse this plan",
   'finding.tokens-kept':
     '{cluster} already runs on {host}: it keeps its tokens, which Drover reads from a server',
 } as const
@@ -30,5 +32,7 @@ export const RECOVERY_FIXES = {
     'fix that on {server}, and run sudo systemctl restart drover-agent there; Drover then tries again',
   'finding.tokens-old-agent':
     'update it: run drover install-line and paste the line on {server}. Drover then reads the tokens by itself',
+  'finding.restored-later':
+    'restore a newer backup of the coordinator with sudo drover-coordinator restore FILE; if {host} is left over from a deleted cluster, run sudo k3s-uninstall.sh there',
   'finding.tokens-kept': 'nothing to do',
 } as const
