@@ -43,7 +43,7 @@ describe.skipIf(skipOrFail())('a server loses power during an upload', () => {
   const takeSnapshot = async (): Promise<{ name: string; host: string }> => {
     const output = await site.must(['snapshot', 'now', 'home'], LONG)
     const [, name = '', host = ''] = /took snapshot (\S+) .* on (\S+)/.exec(output) ?? []
-    expect(SERVERS.concat('spare'), output).toContain(host)
+    expect([...SERVERS, 'spare']).toContain(host)
     return { name, host }
   }
   const backupOf = (name: string): Promise<true> =>

@@ -2,7 +2,7 @@ import { statSync, writeFileSync } from 'node:fs'
 import { carryOut } from '@drover/test/contracts/step/carry-out.ts'
 import { createModels } from '@drover/test/contracts/step/models.ts'
 import { hostOf, orderOf } from '@drover/test/contracts/step/step-case.ts'
-import { expect, it, onTestFinished, vi } from 'vitest'
+import { expect, it, onTestFinished } from 'vitest'
 import { readSnapshots } from '../host/read/snapshots.ts'
 import { createScheduler } from './scheduler.ts'
 
@@ -17,9 +17,9 @@ it('a corrupted snapshot is no longer reported once a step has run into it, unti
   const scheduler = createScheduler({
     host,
     now: Date.now,
-    onTrouble: vi.fn(),
-    ask: vi.fn(),
-    fire: vi.fn(),
+    onTrouble: () => undefined,
+    ask: async () => ({ fire: [], pass: {}, nextAt: null }),
+    fire: async () => undefined,
     tried: () => null,
   })
   onTestFinished(scheduler.stop)

@@ -7,7 +7,12 @@ import { copySealer } from '@drover/protocol/node'
 import { startTestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import { sealWhole, snapshotOf } from '@drover/test/kit/coordinator/copy-order.ts'
 import { SMALL } from '@drover/test/kit/coordinator/drive.ts'
-import { cutHost, SNAPSHOT_BYTES } from '@drover/test/kit/coordinator/scripted-host.ts'
+import {
+  cutHost,
+  enrolHost,
+  makeScriptedHost,
+  SNAPSHOT_BYTES,
+} from '@drover/test/kit/coordinator/scripted-host.ts'
 import { findingsIn, useBackups } from '@drover/test/kit/coordinator/use-backups.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { beforeEach, describe, expect, it, vi } from 'vitest'
@@ -91,7 +96,9 @@ describe("when uploads don't arrive", () => {
     await cutHost(world.coordinator, server())
     world.coordinator.clock.advance(60_000)
     expect(await live()).toMatchObject({ restorePoint: null })
-    expect((await restoreLatest()).json['message']).toContain('the newest, b, is only on node-1')
+    await enrolHost(world.coordinator, makeScriptedHost({ name: 'spare', ip: '10.0.0.19' }))
+    const moved = await api('POST /api/v1/clusters/home/restoration', { snapshot: null, onto: 'spare' })
+    expect(moved.json['message']).toContain('the newest, b, is only on node-1')
   })
 })
 

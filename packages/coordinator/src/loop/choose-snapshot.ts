@@ -36,14 +36,14 @@ const newestGood = async (
  * The restore point: what `--latest` takes, and what status, the web page and the metrics show. It is the
  * newest snapshot without a flaw. With several servers, one that a person asked for or that two servers
  * reported is preferred, so that a compromised server can't decide what the cluster goes back to. A misdated
- * snapshot is the last resort.
+ * snapshot is the last resort. While no server is reachable, it is what `--latest --onto` would take.
  */
 export const restorePointOf = async (
   context: Context,
   cluster: ClusterRow,
-  onto?: HostId,
+  seeds?: readonly HostId[],
 ): Promise<Chosen | null> => {
-  const all = judgeSnapshots(context, cluster, onto)
+  const all = judgeSnapshots(context, cluster, seeds)
   const chosen = await newestGood(context, cluster, all)
   if (chosen === undefined) return null
   const passedOver = all
@@ -62,16 +62,15 @@ export type Wanted = {
 const chooseEarlier = (
   context: Context,
   cluster: ClusterRow,
-  { earlier, onto }: { readonly earlier: EarlierCopy; readonly onto: HostId | undefined },
+  { earlier, seeds }: { readonly earlier: EarlierCopy; readonly seeds: readonly HostId[] },
 ): Chosen => {
-  const seeds = onto === undefined ? seedsOf(context, cluster) : [onto]
   const [found] = fromCopy(context, { cluster, seeds }, earlier)
   if (found === undefined)
     throw new DroverError(
       'resource.conflict',
       `the servers of ${cluster.name} have another snapshot called ${earlier.snapshot.name}: delete that one first`,
     )
-  requireRestorable(found, seeds)
+  requireRestorable(found)
   return { ...found, passedOver: [] }
 }
 
@@ -84,10 +83,11 @@ export const chooseSnapshot = async (
   cluster: ClusterRow,
   { name, onto, earlier }: Wanted,
 ): Promise<Chosen> => {
-  if (earlier !== undefined) return chooseEarlier(context, cluster, { earlier, onto })
-  const point = name === null ? await restorePointOf(context, cluster, onto) : null
+  const seeds = onto === undefined ? seedsOf(context, cluster) : [onto]
+  if (earlier !== undefined) return chooseEarlier(context, cluster, { earlier, seeds })
+  const point = name === null ? await restorePointOf(context, cluster, seeds) : null
   if (point !== null) return point
-  const all = judgeSnapshots(context, cluster, onto)
+  const all = judgeSnapshots(context, cluster, seeds)
   const what = onto === undefined ? 'snapshot' : 'copy of a snapshot'
   if (name === null) {
     const why = all
@@ -98,13 +98,12 @@ export const chooseSnapshot = async (
   const found = all.find(({ snapshot }) => snapshot.name === name)
   if (found === undefined)
     throw new DroverError('snapshot.unknown', `cluster ${cluster.name} has no ${what} ${name}`)
-  requireRestorable(found, onto === undefined ? seedsOf(context, cluster) : [onto])
+  requireRestorable(found)
   return { ...found, passedOver: [] }
 }
 
-/** A restore may wait for an unreachable server only where no other one could go on. */
-const requireRestorable = ({ snapshot, flaw, seed }: Candidate, seeds: readonly HostId[]): void => {
+const requireRestorable = ({ snapshot, flaw }: Candidate): void => {
   if (flaw?.kind === 'refused') throw new DroverError(flaw.code, `snapshot ${snapshot.name} ${flaw.reason}`)
-  if (flaw !== null && !seeds.includes(seed))
+  if (flaw?.kind === 'unavailable')
     throw new DroverError('snapshot.unknown', `snapshot ${snapshot.name} ${flaw.reason}`)
 }

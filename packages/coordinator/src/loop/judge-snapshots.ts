@@ -89,12 +89,15 @@ const isUnreachable = ({ world, now }: Context, host: HostId): boolean => {
   return live === undefined || (!live.online && now() - live.onlineAt >= SILENT_AFTER)
 }
 
+/** The servers that could restore right now. Without any, only a new host can, from a copy. */
+const reachableSeeds = (context: Context, cluster: ClusterRow): readonly HostId[] =>
+  seedsOf(context, cluster).filter((host) => !isUnreachable(context, host))
+
 type Scope = { readonly cluster: ClusterRow; readonly seeds: readonly HostId[] }
 
 const heldOn = (context: Context, { cluster, seeds }: Scope, host: HostId): readonly Candidate[] => {
   const reason = `is only on ${nameOf(context.world, host)}, which is unreachable or has no running etcd member`
-  const isAvailable = seeds.includes(host) && !isUnreachable(context, host)
-  const unavailable: Flaw | null = isAvailable ? null : { kind: 'unavailable', host, reason }
+  const unavailable: Flaw | null = seeds.includes(host) ? null : { kind: 'unavailable', host, reason }
   return snapshotsOn(context.world, host).map((snapshot) => {
     const source = { snapshot, fetch: null, seed: host }
     return {
@@ -117,8 +120,9 @@ export const fromCopy = (
     snapshotsOn(context.world, host).find(({ name }) => name === snapshot.name)
   const holder = seeds.find((host) => namesake(host)?.sha256 === snapshot.sha256)
   const seed = holder ?? seeds.find((host) => namesake(host) === undefined)
-  if (seed === undefined) return []
-  const source = { snapshot: { ...snapshot, opens: namesake(seed)?.opens ?? true }, fetch: snapshot, seed }
+  if (seed === undefined && seeds.length > 0) return []
+  const opens = holder === undefined || namesake(holder)?.opens === true
+  const source = { snapshot: { ...snapshot, opens }, fetch: snapshot, seed: seed ?? cluster.settled.seed }
   const damaged = damage === undefined ? null : refused('copy.damaged', `has no intact copy: ${damage}`)
   return [{ ...source, flaw: damaged ?? refusalOf(context, cluster, source) ?? doubtOf(context, source) }]
 }
@@ -133,16 +137,16 @@ const RANK: readonly (Flaw['kind'] | undefined)[] = [
 
 /**
  * Each snapshot of a cluster once, newest first, from its best source: a server before the coordinator's
- * copy, unless the server's has a worse flaw. With `onto`, that new host is the only one that may restore.
+ * copy, unless the server's has a worse flaw. `seeds` are the hosts that may restore.
  */
 export const judgeSnapshots = (
   context: Context,
   cluster: ClusterRow,
-  onto?: HostId,
+  seeds: readonly HostId[] = reachableSeeds(context, cluster),
 ): readonly Candidate[] => {
-  const scope = { cluster, seeds: onto === undefined ? seedsOf(context, cluster) : [onto] }
+  const scope = { cluster, seeds }
   const all = [
-    ...[...new Set([...scope.seeds, ...serversOf(cluster)])].flatMap((host) => heldOn(context, scope, host)),
+    ...[...new Set([...seeds, ...serversOf(cluster)])].flatMap((host) => heldOn(context, scope, host)),
     ...copiesOf(context.world, cluster).flatMap((copy) => fromCopy(context, scope, copy)),
   ].toSorted((a, b) => RANK.indexOf(a.flaw?.kind) - RANK.indexOf(b.flaw?.kind))
   return [...Map.groupBy(all, ({ snapshot }) => snapshot.name).values()]

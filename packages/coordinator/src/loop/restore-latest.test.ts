@@ -84,6 +84,19 @@ describe('restore --latest with three servers', () => {
     ).toMatch(/snapshot newer is .*node-3 has the snapshot/s)
   })
 
+  it("has the backup as its restore point when all servers are lost, whichever server's it is", async () => {
+    const at = minutesLater(3)
+    take('newer', hosts('node-1', 'node-3'), at)
+    for (const host of hosts('node-1')) {
+      const { stamp = (one) => one } = host
+      host.stamp = (one) => ({ ...stamp(one), ...(one.name === 'newer' ? { sha256: 'b'.repeat(64) } : {}) })
+      host.script = () => ({ code: 'copy.unreached' })
+    }
+    await pass(4)
+    await lose('node-1', 'node-3', 'node-4')
+    expect(await live()).toMatchObject({ restorePoint: at, backupAt: at })
+  })
+
   it('needs no second report once a restore has left one server', async () => {
     await lose('node-3', 'node-4')
     await world.approve(await restore({ without: ['node-3', 'node-4'] }))

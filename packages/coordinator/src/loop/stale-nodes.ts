@@ -1,9 +1,9 @@
 import type { PlanInput } from '@drover/protocol'
 import type { Context } from '../context.ts'
 import { isSnapshotInPlace, restoreOf } from '../core/planner/requests.ts'
-import { gone } from '../enrol/gone.ts'
 import { type HostRow, readHosts } from '../store/hosts.ts'
 import { hostlessNodes } from '../world/hostless-nodes.ts'
+import { removedHostName } from '../world/removed-host-name.ts'
 
 /** Such a host may have been joined by hand, so its Node isn't Drover's to delete. */
 const hasOwnK3s = ({ inventory, facts }: HostRow): boolean =>
@@ -20,7 +20,9 @@ export const withStaleNodes = async ({ db, world }: Context, input: PlanInput): 
   if (nodes.length === 0) return input
   const hosts = (await readHosts(db)).toSorted((a, b) => b.enrolledAt - a.enrolledAt)
   const staleNodes = nodes.flatMap(({ name, etcdIsVoter }) => {
-    const stored = hosts.find((host) => host.name === name || host.name === gone({ ...host, name }).name)
+    const stored = hosts.find(
+      (host) => host.name === name || host.name === removedHostName({ id: host.id, name }),
+    )
     if (stored === undefined || hasOwnK3s(world.hosts.get(stored.id) ?? stored)) return []
     return [{ host: stored.id, node: name, role: etcdIsVoter === undefined ? 'agent' : 'server' } as const]
   })

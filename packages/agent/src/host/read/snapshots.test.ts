@@ -13,8 +13,7 @@ it.each<[string, (file: string) => void]>([
   const root = await fresh('snapshot.delete')
   damage(`${root}/var/lib/drover/snapshots/first/state.db`)
   expect((await readSnapshots(hostOf(root))).map(({ name }) => name)).toEqual(['older'])
-  expect((await readAllSnapshots(hostOf(root))).map(({ name, grade }) => [name, grade]).toSorted()).toEqual([
-    ['first', 'degraded'],
-    ['older', 'consistent'],
-  ])
+  expect(
+    (await readAllSnapshots(hostOf(root))).map(({ name, grade }) => `${name} ${grade}`).toSorted(),
+  ).toEqual(['first degraded', 'older consistent'])
 })
