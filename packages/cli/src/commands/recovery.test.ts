@@ -39,9 +39,14 @@ it('confirms the report that it has shown, and prints one document with -o json'
 })
 
 it.each([
-  ['without an answer', ['recovery', 'confirm'], HELD, 3],
-  ['when it is confirmed already', ['recovery', 'confirm', '--yes'], CONFIRMED, 0],
-])('sends no confirmation %s', async (_, argv, report, exit) => {
+  { when: 'without an answer', argv: ['recovery', 'confirm'], report: HELD, exit: 3 },
+  {
+    when: 'when it is confirmed already',
+    argv: ['recovery', 'confirm', '--yes'],
+    report: CONFIRMED,
+    exit: 0,
+  },
+])('sends no confirmation $when', async ({ argv, report, exit }) => {
   const { code, sent } = await run(argv, { answers: { [READ]: report } })
   expect([code, sent]).toEqual([exit, [READ]])
 })

@@ -97,10 +97,14 @@ describe('on a full disk', () => {
     const { code, text } = await run(['serve'], async (_, unlock) => {
       const { db, close } = await openSqlite(at('drover.db'), { now: 0 })
       await sql`pragma max_page_count = 1`.execute(db)
-      await sql`insert into setting (key, value) values ('big', json_quote(hex(zeroblob(1000000))))`
-        .execute(db)
-        .finally(close)
-        .finally(unlock)
+      try {
+        await sql`insert into setting (key, value) values ('big', json_quote(hex(zeroblob(1000000))))`.execute(
+          db,
+        )
+      } finally {
+        await close()
+        unlock()
+      }
     })
     expect([code, text]).toEqual([
       1,

@@ -62,7 +62,8 @@ describe('a run that was open in the backup', () => {
   it("is paused too when one of Drover's backup files is copied over the database by hand", async () => {
     const { file } = await cancelledDeletion()
     const [source, marked] = [await openSqlite(file, { now: 0 }), join(world.coordinator.root, 'hourly.db')]
-    await source.backup(marked).finally(source.close)
+    await source.backup(marked)
+    await source.close()
     await copyBackByHand(world, marked)
     expect([runState(world.coordinator), (await report()).held]).toEqual(['paused', true])
   })
@@ -119,7 +120,7 @@ describe('the hold', () => {
     await restoreBackup(world, await copyDatabase(world))
     await restartWith(world)
     await connectSite(world.coordinator, world.site)
-    const run = vi.fn(async () => undefined)
+    const run = vi.fn<() => Promise<void>>(async () => undefined)
     const state = async () => {
       await runTask(world.coordinator.context, {
         name: 'prune',

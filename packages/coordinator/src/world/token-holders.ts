@@ -1,4 +1,4 @@
-import { Capability, type Held, type Rotated, type Settled } from '@drover/protocol'
+import { Capability, type Held, type Rotated, type Settled, type ToldFacts } from '@drover/protocol'
 import { DATASTORE_KINDS, IN_DATASTORE } from '../core/planner/rotations/held.ts'
 import type { HostRow } from '../store/hosts.ts'
 import { isCloned, membersOf, type World } from './world.ts'
@@ -15,20 +15,23 @@ export type TokenHolder = {
   readonly isRunning: boolean
 }
 
+const isOnline = ({ live }: World, { id }: HostRow): boolean => live.get(id)?.online === true
+
+const heldIn = (config: ToldFacts['config']): Held => config?.held ?? {}
+
 const holderOf = (world: World, host: HostRow, { name, settled }: Named): readonly TokenHolder[] => {
   if (host.facts === null || isCloned(host)) return []
   const { claim, k3s, config } = host.facts.value.facts
-  if (claim?.cluster !== name || claim.incarnation !== settled.incarnation || k3s?.wasActive !== true)
-    return []
-  const isOnline = world.live.get(host.id)?.online === true
+  if (claim === null || k3s === null || !k3s.wasActive) return []
+  const isMember = claim.cluster === name && claim.incarnation === settled.incarnation
   const holder = {
     host,
     role: k3s.role,
-    held: { ...config?.held },
-    isOnline,
+    held: heldIn(config),
+    isOnline: isOnline(world, host),
     isRunning: k3s.state === 'active',
   }
-  return k3s.role === settled.roles[host.id] ? [holder] : []
+  return isMember && k3s.role === settled.roles[host.id] ? [holder] : []
 }
 
 /**
@@ -39,19 +42,19 @@ export const tokenHolders = (world: World, cluster: Named): readonly TokenHolder
   const { roles } = cluster.settled
   const members = membersOf(world, roles)
   const servers = members.filter(({ id }) => roles[id] === 'server')
-  const hasServer = servers.some(({ id }) => world.live.get(id)?.online === true)
+  const hasServer = servers.some((host) => isOnline(world, host))
   return (hasServer ? servers : members).flatMap((host) => holderOf(world, host, cluster))
 }
 
 /** Whether a holder is a connected server whose Drover agent has the step `tokens.read`. */
-export const canReportTokens = ({ role, isOnline, host }: TokenHolder): boolean =>
-  role === 'server' && isOnline && host.capability >= Capability.tokenRecovery
+export const canReportTokens = (holder: TokenHolder): boolean =>
+  holder.role === 'server' && holder.isOnline && holder.host.capability >= Capability.tokenRecovery
 
 /** The name of a connected server whose Drover agent must be updated before the tokens can be read. */
 export const serverToUpdate = (holders: readonly TokenHolder[]): string | undefined =>
   holders.some(canReportTokens)
     ? undefined
-    : holders.find(({ role, isOnline }) => role === 'server' && isOnline)?.host.name
+    : holders.find((holder) => holder.role === 'server' && holder.isOnline)?.host.name
 
 /** The settled choices with every rotation that these revisions show. No count goes down. */
 export const withRotations = (settled: Settled, all: readonly Held[]): Settled => {

@@ -44,12 +44,13 @@ describe('k3s.config on a running server', () => {
   })
 
   it.each([
-    ['for a snapshot restore', () => ({ incarnation: 2 })],
-    ['after its data was set aside', () => rmSync(host.root + DROVER.wasActive)],
-  ])('takes an earlier token %s', async (_, prepare) => {
+    ['for a snapshot restore', 2, []],
+    ['after its data was set aside', 1, [DROVER.wasActive]],
+  ])('takes an earlier token %s', async (_, incarnation, removed) => {
     await run('k3s.config', { secrets: OTHER, params: { held: { 'server-token': 1 } } })
     putOwnTokens(host.root)
-    await run('k3s.config', { params: { held: { 'server-token': 0 } }, order: { ...prepare() } })
+    for (const path of removed) rmSync(host.root + path)
+    await run('k3s.config', { params: { held: { 'server-token': 0 } }, order: { incarnation } })
     expect(tokenIn(K3S.serverToken)).toBe(SECRETS['server-token'])
   })
 
@@ -90,7 +91,7 @@ describe('tokens.read', () => {
     [
       "k3s doesn't run with the token in the file",
       'k3s.token',
-      () => writeFileSync(host.root + K3S.serverToken, 'edited\n'),
+      async () => writeFileSync(host.root + K3S.serverToken, 'edited\n'),
     ],
     ['k3s is stopped', 'k3s.start', () => hostOf(host.root).units.stop('k3s')],
   ])('fails when %s', async (_, code, spoil) => {

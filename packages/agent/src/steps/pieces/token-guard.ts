@@ -22,9 +22,12 @@ const isWorking = async (host: HostReader, role: Role, [kind, token]: [Kind, str
   return isUp && (await readStarted(host))?.settings === (await settingsDigest(host, role))
 }
 
+const readToken = async (host: HostReader, kind: Kind): Promise<string> =>
+  bareToken((await host.files.text(FILES[kind])) ?? '').trim()
+
 const judge = async (host: HostReader, { params, secrets }: Context, kind: Kind): Promise<string | null> => {
   const name = `${kind}-token`
-  const present = bareToken((await host.files.text(FILES[kind])) ?? '').trim()
+  const present = await readToken(host, kind)
   if (present === '' || present === bareToken(secrets[name] ?? '')) return null
   const [has, brings] = [(await readHeld(host)).held[name] ?? 0, params.held?.[name] ?? 0]
   if (brings < has) return `the coordinator's ${kind} token is older than the one on this host`
