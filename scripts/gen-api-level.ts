@@ -25,23 +25,30 @@ type Document = {
   readonly components: { readonly schemas: Record<string, Schema> }
 }
 
+const emptyLevel = () => ({
+  schemas: new Map<string, unknown>(),
+  routes: new Map<string, unknown>(),
+  codes: new Set<unknown>(),
+})
+
 const [level = '', file = ''] = process.argv.slice(2)
 const document = JSON.parse(gunzipSync(readFileSync(file)).toString()) as Document
-const schemas = new Map<string, unknown>()
-const codes = new Set<unknown>()
+const { schemas, routes, codes } = emptyLevel()
 
 const ref = (name: string): unknown => {
   if (!schemas.has(name)) schemas.set(name, null).set(name, shapeOf(document.components.schemas[name] ?? {}))
   return { kind: 'ref', name }
 }
 
-const objectOf = ({ properties, required = [], propertyNames, additionalProperties }: Schema): unknown => {
-  if (properties === undefined)
-    return {
-      kind: 'record',
-      keys: shapeOf(propertyNames ?? { type: 'string' }),
-      of: shapeOf(additionalProperties || {}),
-    }
+const recordOf = ({ propertyNames = { type: 'string' }, additionalProperties }: Schema): unknown => ({
+  kind: 'record',
+  keys: shapeOf(propertyNames),
+  of: shapeOf(additionalProperties || {}),
+})
+
+const objectOf = (schema: Schema): unknown => {
+  const { properties, required = [] } = schema
+  if (properties === undefined) return recordOf(schema)
   if (Object.keys(properties).join() === 'code,args') {
     for (const code of properties['code']?.enum ?? []) codes.add(code)
     return 'message'
@@ -77,7 +84,6 @@ const shapeOf = (schema: Schema): unknown => {
   return BY_TYPE[type]?.(schema) ?? 'any'
 }
 
-const routes = new Map<string, unknown>()
 for (const [path, operations] of Object.entries(document.paths))
   for (const [method, { responses }] of Object.entries(operations)) {
     const [, good] = Object.entries(responses).find(([status]) => status.startsWith('2')) ?? []

@@ -51,7 +51,6 @@ export type HostPatch = {
   readonly ip?: string
   readonly labels?: Readonly<Record<string, string>>
   readonly arch?: HostView['arch']
-  readonly capability?: number
   readonly mayBe?: HostView['mayBe']
   readonly cluster?: string | null
   readonly online?: boolean
@@ -82,7 +81,7 @@ export const buildHost = (patch: HostPatch): HostView => {
     online: { value: online, seenAt: now },
     labels,
     arch,
-    capability: patch.capability ?? AGENT_CAPABILITY,
+    capability: AGENT_CAPABILITY,
     mayBe,
     cluster,
     ...(state === undefined ? {} : { state }),

@@ -47,7 +47,7 @@ it.each<[what: string, shape: Shape, value: unknown, converted: unknown]>([
     { failed: 1 },
   ],
   ['cuts a text that has become longer', { kind: 'text', max: 3 }, 'abcdef', 'abc'],
-])('the conversion %s', (_what, shape, value, converted) =>
+])('the conversion %s', (...[, shape, value, converted]) =>
   expect(createCompiler(LEVEL_2)(shape)(value)).toEqual(converted),
 )
 

@@ -10,27 +10,43 @@ import { MIGRATIONS } from './index.ts'
 
 const run = (file: string, sql: string): void => void new Database(file).exec(sql).close()
 
+/** A database as the release with this schema version left it. */
+const databaseOf = (schema: number): string => {
+  const folder = mkdtempSync(join(tmpdir(), 'drover-level-'))
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
+  const file = join(folder, 'drover.db')
+  run(file, `${MIGRATIONS.slice(0, schema).join(';')}; PRAGMA user_version = ${String(schema)}`)
+  return file
+}
+
+const levelAfterStart = async (file: string): Promise<number> => {
+  const { db, close } = await openSqlite(file, { now: 2 })
+  const level = await readDefaultApiLevel(db)
+  await close()
+  return level
+}
+
+it('a new installation stores the newest API level, so that a later release does not raise it', async () => {
+  const file = databaseOf(0)
+  await levelAfterStart(file)
+  const raw = new Database(file)
+  onTestFinished(() => void raw.close())
+  expect(raw.prepare("SELECT value FROM setting WHERE key = 'api-level'").pluck().get()).toBe(
+    String(API_LEVEL),
+  )
+})
+
 it.each([
-  { schema: 0, level: API_LEVEL },
   { schema: 1, level: 1 },
   { schema: 6, level: 2 },
-])(
-  'a database of schema $schema gets API level $level, also when its upgrade was cut short',
-  async ({ schema, level }) => {
-    const folder = mkdtempSync(join(tmpdir(), 'drover-level-'))
-    onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
-    const file = join(folder, 'drover.db')
-    run(file, `${MIGRATIONS.slice(0, schema).join(';')}; PRAGMA user_version = ${String(schema)}`)
-    // With this trigger in its way, the first start gets no further than schema 7.
-    const obstacle =
-      "CREATE TRIGGER stop BEFORE INSERT ON setting WHEN NEW.key = 'api-level' BEGIN SELECT RAISE(ABORT, 'cut'); END"
-    if (schema > 0) {
-      run(file, obstacle)
-      await expect(openSqlite(file, { now: 1 })).rejects.toThrow('cut')
-      run(file, 'DROP TRIGGER stop')
-    }
-    const { db, close } = await openSqlite(file, { now: 2 })
-    onTestFinished(close)
-    expect(await readDefaultApiLevel(db)).toBe(level)
-  },
-)
+])('schema $schema gets API level $level, also when its upgrade was cut short', async ({ schema, level }) => {
+  const file = databaseOf(schema)
+  // With this trigger in its way, the first start gets no further than schema 7.
+  run(
+    file,
+    "CREATE TRIGGER stop BEFORE INSERT ON setting WHEN NEW.key = 'api-level' BEGIN SELECT RAISE(ABORT, 'cut'); END",
+  )
+  await expect(openSqlite(file, { now: 1 })).rejects.toThrow('cut')
+  run(file, 'DROP TRIGGER stop')
+  expect(await levelAfterStart(file)).toBe(level)
+})
