@@ -5,6 +5,8 @@ import { fileURLToPath } from 'node:url'
 import { SENTENCES } from '@drover/protocol'
 import { isForPage, ROUTES } from '@drover/protocol/routes'
 import { build, type Plugin } from 'esbuild'
+import { ADOPTION_SENTENCES } from '../../packages/protocol/src/say/adoption-sentences.ts'
+import { BACKUP_SENTENCES } from '../../packages/protocol/src/say/backup-sentences.ts'
 import { CHOICE_SENTENCES } from '../../packages/protocol/src/say/choice-sentences.ts'
 import { EVENT_SENTENCES } from '../../packages/protocol/src/say/event-sentences.ts'
 import { LOG_SENTENCES } from '../../packages/protocol/src/say/log-sentences.ts'
@@ -15,8 +17,14 @@ const CALLS = Object.entries(ROUTES)
   .filter(([name]) => isForPage(name) || name === 'session.begin')
   .map(([name, { method, path, right }]) => [name, { method, path, right }] as const)
 
-/** They would take the page past its 60 kB. */
-const NOT_SHOWN = { ...EVENT_SENTENCES, ...CHOICE_SENTENCES, ...LOG_SENTENCES }
+/** They would take the page past its 60 kB. For these it shows the text that comes with the answer. */
+const NOT_SHOWN = {
+  ...ADOPTION_SENTENCES,
+  ...BACKUP_SENTENCES,
+  ...EVENT_SENTENCES,
+  ...CHOICE_SENTENCES,
+  ...LOG_SENTENCES,
+}
 
 const shownSentences: Plugin = {
   name: 'shown-sentences',

@@ -1,7 +1,9 @@
+import { LEVEL_ROUTES } from './level-routes.ts'
 import type { Route } from './route.ts'
 
 /** Routes about the coordinator's own keys and tokens; a part of the table. */
 export const COORDINATOR_ROUTES = {
+  ...LEVEL_ROUTES,
   'access.own': {
     method: 'GET',
     path: '/api/v1/access/own',

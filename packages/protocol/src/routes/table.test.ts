@@ -66,6 +66,9 @@ it('has these routes, with their right, their status and their budget: old clien
       "GET /api/v1/versions read 200 general",
       "GET /api/v1/events read 200 general",
       "GET /install.sh public 200 download",
+      "GET /api/v1/api-level read 200 general",
+      "PUT /api/v1/api-level admin 200 general",
+      "PUT /api/v1/access/:id/api-level admin 200 general",
       "GET /api/v1/access/own read 200 general",
       "POST /api/v1/access/own/rotation read 201 general",
       "DELETE /api/v1/access/own read 200 general",
@@ -98,9 +101,6 @@ it('has these routes, with their right, their status and their budget: old clien
       "GET /api/v1/session read 200 general",
       "POST /api/v1/session/input read 200 general",
       "DELETE /api/v1/session read 200 general",
-      "GET /api/v1/api-level read 200 general",
-      "PUT /api/v1/api-level admin 200 general",
-      "PUT /api/v1/access/:id/api-level admin 200 general",
     ]
   `)
 })

@@ -1,5 +1,4 @@
 import { COORDINATOR_ROUTES } from './coordinator-routes.ts'
-import { LEVEL_ROUTES } from './level-routes.ts'
 import { OVERVIEW_ROUTES } from './overview-routes.ts'
 import { PAGE_ROUTES } from './page-routes.ts'
 import type { Route } from './route.ts'
@@ -441,7 +440,6 @@ export const ROUTES = {
   ...COORDINATOR_ROUTES,
   ...OVERVIEW_ROUTES,
   ...PAGE_ROUTES,
-  ...LEVEL_ROUTES,
 } as const satisfies Readonly<Record<string, Route>>
 
 /** The name of a route, such as `host.approve`. */
