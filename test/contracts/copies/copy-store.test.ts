@@ -108,7 +108,10 @@ describe.each(STORES)('copies in %s', (_what, create) => {
     ]
     await keep(first, `${HEAD}one`)
     await keep(second, `${HEAD}other`)
-    expect((await store.list()).map(({ uid }) => uid).toSorted()).toEqual(['home.first', 'home.second'])
+    expect((await store.list()).map(({ uid }) => String(uid)).toSorted()).toEqual([
+      'home.first',
+      'home.second',
+    ])
     expect(await textOf(second, 'whole')).toBe(`${HEAD}other`)
     await store.remove(second, 'whole')
     expect(await textOf(first, 'whole')).toBe(`${HEAD}one`)

@@ -26,7 +26,11 @@ afterEach(() => rmSync(held.folder, { recursive: true }))
 
 const started = async <T>(work: (coordinator: TestCoordinator) => Promise<T>): Promise<T> => {
   const coordinator = await startTestCoordinator({ root: held.root, clock: createTestClock(AT) })
-  return work(coordinator).finally(() => coordinator.stop())
+  try {
+    return await work(coordinator)
+  } finally {
+    await coordinator.stop()
+  }
 }
 
 const backupsByCluster = async ({ context }: TestCoordinator): Promise<string[][]> => {

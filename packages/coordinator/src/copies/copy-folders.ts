@@ -22,7 +22,11 @@ export const makeFolder = (path: string): Promise<unknown> => mkdir(path, { recu
 /** Makes the renames in a folder durable. */
 export const syncFolder = async (path: string): Promise<void> => {
   const folder = await open(path, 'r')
-  await folder.sync().finally(() => folder.close())
+  try {
+    await folder.sync()
+  } finally {
+    await folder.close()
+  }
 }
 
 const isFolder = async (path: string): Promise<boolean> =>

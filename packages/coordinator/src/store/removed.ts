@@ -1,7 +1,7 @@
 import type { Time } from '@drover/protocol'
 import { readClusters } from './clusters.ts'
 import type { Db } from './db.ts'
-import { type HostRow, readHosts, writeHost } from './hosts.ts'
+import { type HostRow, readHostByKey, writeHost } from './hosts.ts'
 import { transact } from './transact.ts'
 
 /** Ids of all hosts and tokens that are stored as removed. */
@@ -21,9 +21,15 @@ export const removeAgain = (
     const ids = new Set(about.ids)
     // One that has a place in a cluster stays there, silent, until a plan takes it out.
     const placed = new Set((await readClusters(trx)).flatMap(({ settled }) => Object.keys(settled.roles)))
-    for (const host of await readHosts(trx))
-      if (ids.has(host.id) && host.state !== 'revoked' && !placed.has(host.id))
-        await writeHost(trx, about.gone(host))
+    const present = await trx
+      .selectFrom('host')
+      .select(['id', 'public_key'])
+      .where('state', '!=', 'revoked')
+      .execute()
+    for (const { public_key } of present.filter(({ id }) => ids.has(id) && !placed.has(id))) {
+      const host = await readHostByKey(trx, public_key)
+      if (host !== null) await writeHost(trx, about.gone(host))
+    }
     for (const table of ['api_token', 'join_token'] as const)
       for (const { id } of await trx.selectFrom(table).select('id').where('revoked_at', 'is', null).execute())
         if (ids.has(id))

@@ -18,11 +18,15 @@ export const kindsOf = <T extends { readonly kind: string }>(kinds: {
 /** A stored object whose values all have one schema. */
 export const mapOf = <T>(value: z.ZodType<T>): z.ZodType<Record<string, T>> => z.record(z.string(), value)
 
+/** An object of stored JSON, before it is validated. */
+export type Fields = Readonly<Record<string, unknown>>
+
+/** True for an object that is not a list. */
+export const isObject = (value: unknown): value is Fields =>
+  typeof value === 'object' && value !== null && !Array.isArray(value)
+
 /** An object whose fields its reader checks, or passes on as they are. It isn't copied. */
-export const ANY_OBJECT: z.ZodType = z.custom(
-  (value) => typeof value === 'object' && value !== null && !Array.isArray(value),
-  'expected an object',
-)
+export const ANY_OBJECT: z.ZodType = z.custom(isObject, 'expected an object')
 
 /** A list of strings. */
 export const STRINGS: z.ZodType<string[]> = z.array(z.string())

@@ -1,20 +1,17 @@
 import * as z from 'zod'
 import {
-  type Action,
   type Attempts,
   type ClusterSpec,
   ClusterSpecSchema,
   type Finding,
   type Forecast,
-  type Line,
   type Phase,
   type RunState,
   type Settled,
-  type Touch,
   type Wait,
 } from '@drover/protocol'
 import type { OrderState } from '../../core/run/order.ts'
-import { ANY_OBJECT, kindsOf, mapOf, MESSAGE, objectOf, STRINGS } from './object-of.ts'
+import { ANY_OBJECT, type Fields, isObject, kindsOf, mapOf, MESSAGE, objectOf, STRINGS } from './object-of.ts'
 import { shapeOf } from './shape-of.ts'
 
 const [text, number] = [z.string(), z.number()]
@@ -67,23 +64,22 @@ const waits = z.array(
   }),
 )
 
-/** Parameters stay exactly as they were stored, because the key of an approved action is made of them. */
-const line = objectOf<Line>({
-  action: objectOf<Action>({
-    key: text,
-    kind: text,
-    host: text,
-    params: ANY_OBJECT,
-    class: text,
-    why: MESSAGE,
-    change: text.nullable(),
-  }),
-  touches: z.array(objectOf<Touch>({ what: text, name: text, how: text })),
-  waits,
-  members: number,
-  voters: number,
-  tolerates: number,
-})
+const isText = (value: unknown): boolean => typeof value === 'string'
+
+const isAction = ({ key, kind, host, class: stepClass, params, why }: Fields): boolean =>
+  [key, kind, host, stepClass].every(isText) && isObject(params) && isObject(why) && isText(why['code'])
+
+const isLine = ({ action, touches, waits: held, members, voters, tolerates }: Fields): boolean =>
+  isObject(action) &&
+  isAction(action) &&
+  [touches, held].every(Array.isArray) &&
+  [members, voters, tolerates].every(Number.isInteger)
+
+/**
+ * A plan for 1,000 hosts has thousands of lines, so they are checked in place instead of being copied. That
+ * also leaves the parameters exactly as they were approved.
+ */
+const line = z.custom((value) => isObject(value) && isLine(value), 'expected a step with its effects')
 
 /** A plan. */
 export const STORED_PLAN: z.ZodType<Forecast> = objectOf<Forecast>({

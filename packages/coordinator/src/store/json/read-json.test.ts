@@ -82,6 +82,13 @@ it('upgrades a plan of version 1 in memory, and approves it by the hash of its u
   expect(row && readPlan(row).spec.snapshots).toBe(false)
 })
 
+it('names the line of a plan that has no parameters', async () => {
+  const id = String((await world.forecast()).json['id'])
+  const row = await readForecast(world.coordinator.context.db, id)
+  const bytes = Buffer.from(String(row?.bytes).replace('"params":', '"other":'))
+  expect(() => row && readPlan({ ...row, bytes })).toThrow('(plan, field phases.0.lines.0: expected a step')
+})
+
 it.each([
   ['{"cluster":"home"}', 'plan, field spec'],
   ['{"cluster"', 'plan: not JSON'],

@@ -1,7 +1,7 @@
+import { type Fields, isObject } from './object-of.ts'
+
 /** The version of the JSON that this coordinator stores. Raise it with each new entry of {@link UPGRADES}. */
 export const JSON_VERSION = 2
-
-type Fields = Readonly<Record<string, unknown>>
 
 /** Turns one kind of document from the version before `to` into that version. The result is validated. */
 type Upgrade = { readonly to: number; readonly document: string; readonly apply: (stored: Fields) => Fields }
@@ -11,9 +11,6 @@ const UPGRADES: readonly Upgrade[] = [
   // A spec that was approved before there were schedules takes no snapshots until it is applied again.
   { to: 2, document: 'spec', apply: (spec) => ({ snapshots: false, ...spec }) },
 ]
-
-const isObject = (value: unknown): value is Fields =>
-  typeof value === 'object' && value !== null && !Array.isArray(value)
 
 /**
  * A stored document in the present version. This happens in memory only: a plan's bytes, and so its hash,
