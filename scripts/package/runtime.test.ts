@@ -1,8 +1,8 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { afterAll, describe, expect, test } from 'vitest'
+import { afterAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { ARCHES, elfMachine, lockedNode, ownArch, runtimeFor } from './runtime.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
@@ -39,6 +39,20 @@ describe('lockedNode', () => {
 })
 
 describe('runtimeFor', () => {
+  test('keeps the cached runtime that another process has finished meanwhile', () => {
+    const [bin, cache] = [join(folder, 'bin'), join(folder, 'shared-cache')]
+    const { version } = lockedNode(readFileSync(join(root, 'pnpm-lock.yaml'), 'utf8'), ownArch())
+    const name = `node-${version}-${ownArch()}`
+    // The other process finishes while this one runs strip.
+    mkdirSync(bin)
+    const strip = `#!/bin/sh\nmkdir ${cache}/${name} && echo theirs >${cache}/${name}/node\n`
+    writeFileSync(join(bin, 'strip'), strip, { mode: 0o755 })
+    vi.stubEnv('PATH', `${bin}:${process.env['PATH'] ?? ''}`)
+    onTestFinished(() => void vi.unstubAllEnvs())
+    const { node } = runtimeFor(ownArch(), { root, cache })
+    expect([readFileSync(node).length, readdirSync(cache)]).toEqual(['theirs\n'.length, [name]])
+  })
+
   test("refuses a binary of another machine than the package's name says", () => {
     const fake = join(folder, 'repository')
     const modules = join(fake, `node_modules/node-linux-${ARCHES[ownArch()].node}/bin`)

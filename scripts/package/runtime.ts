@@ -60,9 +60,20 @@ export const runtimeFor = (arch: Arch, places: Places): Runtime => {
       `node-linux-${ARCHES[arch].node} holds an ELF file for machine ${String(machine)}, not ${String(ARCHES[arch].elf)}`,
     )
   rmSync(join(work, 'package'), { recursive: true, force: true })
-  rmSync(folder, { recursive: true, force: true })
-  renameSync(work, folder)
+  publish(work, folder)
   return runtime
+}
+
+/** Moves a finished folder into the cache. If another process was faster, its folder stays: it may be in use. */
+const publish = (work: string, folder: string): void => {
+  const isComplete = (): boolean => existsSync(join(folder, 'node'))
+  if (existsSync(folder) && !isComplete()) rmSync(folder, { recursive: true, force: true })
+  try {
+    renameSync(work, folder)
+  } catch (error) {
+    rmSync(work, { recursive: true })
+    if (!isComplete()) throw error
+  }
 }
 
 /** Version and integrity of a Node package as the lock file has them; throws where it has none. */

@@ -14,10 +14,6 @@ export type DoubleOptions = {
 /** Where lab hosts have their Node. */
 export const LAB_NODE = '/usr/lib/drover-lab/node'
 
-/** Some bundled packages are CommonJS and ask for Node's own modules by `require`. */
-const REQUIRE =
-  "import{createRequire as droverRequire}from'node:module';const require=droverRequire(import.meta.url);"
-
 /** Bundles the stand-in into one executable file; the same sources and options give the same bytes. */
 export async function buildDouble(
   outFile: string,
@@ -30,11 +26,11 @@ export async function buildDouble(
     bundle: true,
     write: false,
     platform: 'node',
-    format: 'esm',
+    format: 'cjs', // starts faster: an import of one of Node's modules loads everything that it exports
     target: 'node24',
     minify: true,
     legalComments: 'none',
-    banner: { js: `#!${options.node ?? LAB_NODE}\n${REQUIRE}` },
+    banner: { js: `#!${options.node ?? LAB_NODE}` },
     define: { K3S_DOUBLE_VERSION: JSON.stringify(options.version) },
   })
   const bytes = result.outputFiles[0]?.contents

@@ -26,31 +26,20 @@ import {
   utf8,
 } from '@drover/protocol/node'
 import { encodeRecord, type JournalRecord, readRecords } from '@drover/agent'
-import { build } from 'esbuild'
-import { fileURLToPath } from 'node:url'
+import { bundle } from '../../../scripts/bundle/bundle.ts'
 import { LAB_NODE } from '../../kit/k3s-double/build.ts'
 import type { Host } from '../host.ts'
 
-const REQUIRE = "import{createRequire}from'node:module';const require=createRequire(import.meta.url);"
-const AGENT = '/opt/drover/agent.mjs'
+const AGENT = '/opt/drover/steps.cjs'
 const JOURNAL = '/var/lib/drover/journal'
 
 /** Bundles what carries steps out into one file and gives its bytes. */
 export const bundleAgent = async (): Promise<Uint8Array> => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-bundle-'))
   try {
-    const outfile = join(folder, 'agent.mjs')
-    const entry = fileURLToPath(new URL('../../../packages/agent/src/children.ts', import.meta.url))
-    await build({
-      entryPoints: [entry],
-      outfile,
-      bundle: true,
-      platform: 'node',
-      format: 'esm',
-      logLevel: 'error',
-      banner: { js: REQUIRE },
-    })
-    return readFileSync(outfile)
+    const outFile = join(folder, 'children.cjs')
+    await bundle({ program: 'children', outFile, version: '1.2.3' })
+    return readFileSync(outFile)
   } finally {
     rmSync(folder, { recursive: true })
   }

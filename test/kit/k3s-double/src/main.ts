@@ -1,10 +1,6 @@
 import { basename } from 'node:path'
-import { runCertificate } from './cli/certificate.ts'
-import { runNode, type Started } from './cli/run-node.ts'
-import { runSnapshot } from './cli/snapshot.ts'
-import { runToken } from './cli/token.ts'
+import type { Started } from './cli/run-node.ts'
 import { printHelp, unknownCommand } from './cli/help.ts'
-import { runKubectl } from './kubectl/run.ts'
 import { Fatal, makeLog } from './log.ts'
 import { longVersion } from './world.ts'
 
@@ -21,6 +17,9 @@ const version: Run = (from) => {
   return 0
 }
 
+const runKubectl: Run = async (from) => (await import('./kubectl/run.ts')).runKubectl(from)
+
+// Each command is loaded on use: lab tests call kubectl hundreds of times, and it needs none of the server.
 const COMMANDS: Readonly<Record<string, Run>> = {
   '': help,
   help,
@@ -28,12 +27,12 @@ const COMMANDS: Readonly<Record<string, Run>> = {
   '--help': help,
   '--version': version,
   '-v': version,
-  server: (from) => runNode('server', from),
-  agent: (from) => runNode('agent', from),
+  server: async (from) => (await import('./cli/run-node.ts')).runNode('server', from),
+  agent: async (from) => (await import('./cli/run-node.ts')).runNode('agent', from),
   kubectl: runKubectl,
-  token: runToken,
-  'etcd-snapshot': runSnapshot,
-  certificate: runCertificate,
+  token: async (from) => (await import('./cli/token.ts')).runToken(from),
+  'etcd-snapshot': async (from) => (await import('./cli/snapshot.ts')).runSnapshot(from),
+  certificate: async (from) => (await import('./cli/certificate.ts')).runCertificate(from),
 }
 
 async function dispatch(name: string, given: readonly string[]): Promise<number> {
