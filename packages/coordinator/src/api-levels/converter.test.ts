@@ -63,6 +63,11 @@ it.each([LEVEL_1, LEVEL_2])('a new message code keeps its text and next step at 
   expect(convert(say('host.online', { host: 'one' }))).toEqual(say('host.online', { host: 'one' }))
 })
 
+it('a new finding that needs no action gets no next step in its text', () => {
+  const note = say('finding.restore-stale-nodes')
+  expect(render(createCompiler(LEVEL_2)('message')(note) as Said)).toBe(render(note))
+})
+
 it('an open answer has the text of each message, and shares the parts that have none', () => {
   const answer = { inventory: { cpus: [1] }, findings: [{ said: FINDING }], spec: { values: FINDING } }
   const open = withTexts(answer) as typeof answer

@@ -35,6 +35,9 @@ const generalError = (code: string): readonly string[] => {
 export const nearestValue = (value: string, accepted: ReadonlySet<unknown>): string | undefined =>
   (Object.hasOwn(NEAREST, value) ? NEAREST[value] : generalError(value))?.find((older) => accepted.has(older))
 
+/** The next step of a finding that only informs. */
+const NO_ACTION = 'nothing to do'
+
 /**
  * A message with a newer code, as an old code whose sentence shows its text. Released clients format messages
  * from their own table, where `near.state` is "{state}". Level 1 has no such sentence; the least misleading
@@ -42,7 +45,7 @@ export const nearestValue = (value: string, accepted: ReadonlySet<unknown>): str
  */
 export const asOldMessage = (message: Said, level: number): Said => {
   const next = nextStep(message)
-  const text = next === null ? render(message) : `${render(message)}; next: ${next}`
+  const text = next === null || next === NO_ACTION ? render(message) : `${render(message)}; next: ${next}`
   const args = { code: message.code, text }
   return level === 1
     ? { code: 'order.sent', args: { kind: `${text} (as text`, host: 'an older client)', ...args } }
