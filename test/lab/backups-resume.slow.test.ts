@@ -70,10 +70,15 @@ describe.skipIf(skipOrFail())('a server loses power during an upload', () => {
     )
     await lab.host(lost).powerCut()
     for (const name of SERVERS) if (name !== lost) await lab.host(name).must('nft delete table inet stall')
-    await until('the loss to be seen', async () => {
-      const { code, stderr } = await site.drover(['replace', 'host', lost])
-      return code === 3 && !/is connected|still runs/.test(stderr) ? true : null
-    })
+    // The other two may need a while to elect a leader.
+    await until(
+      'a plan that replaces it',
+      async () => {
+        const { stdout } = await site.drover(['replace', 'host', lost, '--with', 'spare'])
+        return stdout.includes('Plan for') && !stdout.includes('ERROR') ? true : null
+      },
+      { limitMs: 300_000, everyMs: 2000, saw: () => site.must(['get', 'members', 'home']) },
+    )
     await site.must(['replace', 'host', lost, '--with', 'spare', '--yes', '--wait'], LONG)
     const { name } = await takeSnapshot()
     await backupOf(name)
