@@ -14,7 +14,10 @@ const sources = ['agent', 'cli', 'coordinator', 'protocol'].flatMap((name) =>
     .map((path) => readFileSync(new URL(`packages/${name}/src/${path}`, root), 'utf8')),
 )
 
+/** Only plans that 0.1.0 stored have these, and they must stay readable. */
+const RETIRED = ['finding.rotate-old-agent', 'finding.firewall-outside']
+
 it('every sentence is said somewhere', () => {
   const all = sources.join('\n')
-  expect(Object.keys(SENTENCES).filter((code) => !all.includes(`'${code}'`))).toEqual([])
+  expect(Object.keys(SENTENCES).filter((code) => !all.includes(`'${code}'`))).toEqual(RETIRED)
 })

@@ -45,6 +45,7 @@ describe('completion', () => {
       'firings',
       'certificates',
       'receivers',
+      'tasks',
       'audit',
       'versions',
     ])

@@ -23,6 +23,7 @@ const TOKEN: JoinTokenRow = {
   approve: 'auto',
   replaces: null,
   createdBy: 'me',
+  creatorRole: 'admin',
   createdAt: 1,
   expiresAt: 1000,
   revokedAt: null,

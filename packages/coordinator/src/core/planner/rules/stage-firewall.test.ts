@@ -1,4 +1,11 @@
-import { type Digests, listedMembers, type MemberParams, NO_FIREWALL, type PlanInput } from '@drover/protocol'
+import {
+  AGENT_CAPABILITY,
+  type Digests,
+  listedMembers,
+  type MemberParams,
+  NO_FIREWALL,
+  type PlanInput,
+} from '@drover/protocol'
 import { buildHost } from '@drover/test/kit/builders/host.ts'
 import { hostIdOf } from '@drover/test/kit/builders/host-id.ts'
 import { withFacts } from '@drover/test/kit/builders/member.ts'
@@ -74,14 +81,18 @@ describe('what is approved', () => {
   it('goes out with the list that the digest names, and not at all with another', () => {
     const action = stageOf(input)
     if (action === undefined) throw new Error('nothing to stage')
-    const params = orderParams(action, { settled: input.settled, ca: null, records: true }) as MemberParams
+    const params = orderParams(action, {
+      settled: input.settled,
+      ca: null,
+      capability: AGENT_CAPABILITY,
+    }) as MemberParams
     expect(listedMembers(params).nodes).toHaveLength(6)
     const { [hostIdOf('zen')]: _left, ...node } = input.settled.node
     expect(() =>
-      orderParams(action, { settled: { ...input.settled, node }, ca: null, records: true }),
+      orderParams(action, { settled: { ...input.settled, node }, ca: null, capability: AGENT_CAPABILITY }),
     ).toThrow("members that the cluster doesn't have")
     const commit = makeAction(['firewall.commit', action.host], { rules: 'a'.repeat(64) }, action.why)
-    expect(orderParams(commit, { settled: null, ca: 'b'.repeat(64), records: true })).toEqual({
+    expect(orderParams(commit, { settled: null, ca: 'b'.repeat(64), capability: AGENT_CAPABILITY })).toEqual({
       rules: 'a'.repeat(64),
     })
   })
