@@ -168,6 +168,16 @@ describe.skipIf(hasNoBrowser())('the web page, by keyboard alone', { timeout: 12
     await visit('/h/node-44', /There is no host called node-44.Did you mean node-4/)
   })
 
+  it('shows a new finding about the coordinator within a minute', async () => {
+    await visit('/', /Hosts/)
+    const failures = new Map([[null, { message: 'no room', since: 0, count: 9, retryAt: Infinity }]])
+    const about = { summary: 'An example', everyMs: 1, nextRunAt: Infinity, lastRun: null, lastError: null }
+    await page.waitForNetworkIdle({ concurrency: 1 })
+    site.coordinator.context.world.tasks.set('example', { ...about, state: 'idle', failures })
+    await site.pass(60)
+    await sees(page, /no room/, 'main')
+  })
+
   it('says where a cluster no longer matches its spec', async () => {
     const host = site.hosts[3]
     if (host === undefined) throw new Error('there is a node-4')

@@ -55,4 +55,11 @@ describe('release', () => {
     expect([code, sent]).toEqual([3, [line]])
     expect(bodies).toEqual([{ confirm: 'home', release: true }])
   })
+
+  it('leaves out hosts that are lost', async () => {
+    const { bodies } = await run(['release', 'cluster', 'home', '--without', 'node-3'], {
+      answers: { 'POST /api/v1/clusters/home/deletion': FORECAST },
+    })
+    expect(bodies).toEqual([{ confirm: 'home', release: true, without: ['node-3'] }])
+  })
 })

@@ -13,15 +13,17 @@ export const release: CliCommand = (program, io) => {
     )
     .addArgument(new Argument('<what>', 'cluster').choices(['cluster']))
     .argument('<name>', 'name of the cluster', nameArgument)
+    .option('--without <host...>', 'hosts that are permanently lost: nothing is changed on them')
     .option(...STEPS_OPTION)
     .option(...YES)
     .option(...WAIT)
-    .action(async (_what: string, name: string, options: Approving) =>
+    .action(async (_what: string, name: string, options: Approving & { readonly without?: string[] }) =>
       carryOut(
         io,
-        await io
-          .client()
-          .call('cluster.delete', { params: { name }, body: { confirm: name, release: true } }),
+        await io.client().call('cluster.delete', {
+          params: { name },
+          body: { confirm: name, release: true, ...(options.without && { without: options.without }) },
+        }),
         options,
       ),
     )

@@ -10,7 +10,7 @@ import { type HostRow, readHostByKey } from '../store/hosts.ts'
 import { type JoinTokenRow, readJoinToken } from '../store/join-tokens.ts'
 import { clusterOf, hostByName } from '../world/world.ts'
 import { addressIn } from './address-in.ts'
-import { detectOlderDatabase } from './detect-older-database.ts'
+import { detectOlderDatabase, firstFence } from './detect-older-database.ts'
 import { gone, turnAway } from './gone.ts'
 import { freeName, machineFindings } from './same-machine.ts'
 import { serialOf, stateBy } from './standing.ts'
@@ -45,6 +45,7 @@ const enrol = async (context: Context, greeting: EnrolGreeting): Promise<Decisio
   const isIn = await letIn(context, {
     tokenUses: [{ id: token.id, host: host.id, now: context.wallTime() }],
     hosts: [...(replaced === null ? [] : [gone(replaced)]), host],
+    fences: firstFence(host),
     events: [{ at: now, host: host.name, said }],
   })
   if (!isIn) return refused('token-refused')
@@ -182,6 +183,7 @@ const takeBack = async (context: Context, greeting: ResumeGreeting): Promise<Dec
   const said = say('host.enrolled', { host: row.name, address: greeting.remoteAddress })
   await commit(context, {
     hosts: [row],
+    fences: firstFence(row),
     events: [{ at: row.lastSeen ?? row.enrolledAt, host: row.name, said }],
   })
   return admitted(row)

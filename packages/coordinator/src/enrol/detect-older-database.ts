@@ -3,7 +3,7 @@ import { commitTold } from '../commit.ts'
 import type { Context } from '../context.ts'
 import { beginHold, saveRestore } from '../loop/restore-hold.ts'
 import type { HostRow } from '../store/hosts.ts'
-import { readFence } from '../store/settings.ts'
+import { type Fence, readFence } from '../store/settings.ts'
 
 /** A counter that is further ahead than this was reset or forged, and proves nothing. */
 const MAX_LEAD = 1_000_000
@@ -16,7 +16,8 @@ const holdOnEvidence = async (
   context: Context,
   { host, hello, hasUnknownOrders }: Evidence,
 ): Promise<void> => {
-  const lastSeen = host.lastSeen ?? 0
+  // On a full disk only memory has the last greeting.
+  const lastSeen = (context.world.hosts.get(host.id) ?? host).lastSeen ?? 0
   // From its second greeting on, a host has this start's epoch from us.
   if (lastSeen >= context.startedAt) return
   const epochSeen = isAhead(hello.maxEpochSeen, context.epoch - 1) ? hello.maxEpochSeen : 0
@@ -27,6 +28,10 @@ const holdOnEvidence = async (
     await beginHold(context, { detectedBy: host.name, epochSeen })
   else if (epochSeen > restore.epochSeen) await saveRestore(context, { ...restore, epochSeen })
 }
+
+/** Starts a new host's fence at the orders that it has already accepted, so that they never count as a lead. */
+export const firstFence = ({ id, journalCount }: HostRow): readonly Fence[] =>
+  isAhead(journalCount, 0) ? [{ resource: `host/${id}`, value: journalCount }] : []
 
 /**
  * Begins the hold if a host's greeting shows that the data folder was put back from an older copy: the host

@@ -9,6 +9,7 @@ import { type ClosedRequest, closed } from '../loop/requests.ts'
 import { noteCopyEnd } from '../loop/keep-copies.ts'
 import { takeTokens } from '../loop/take-tokens.ts'
 import { textIn } from '../loop/text-in.ts'
+import { readOwner } from '../store/cluster-identities.ts'
 import { type OrderRow, readOrder } from '../store/orders.ts'
 import { readRun, type RunRow } from '../store/runs.ts'
 import { nameOf } from '../world/name-of.ts'
@@ -44,8 +45,9 @@ const ended = async (context: Context, order: OrderRow): Promise<void> => {
   const again = retryElsewhere(context.world, order)
   const answered = again === null ? answerOf(context, order) : null
   const host = nameOf(context.world, order.host)
+  const isCurrent = await isOfPresentCluster(context, order)
   await commit(context, {
-    secrets: await adoptedTokens(context, order),
+    secrets: isCurrent ? await adoptedTokens(context, order) : [],
     orders: [order],
     runs: moved === null ? [] : [moved],
     requests: [again, answered].filter((request) => request !== null),
@@ -53,9 +55,13 @@ const ended = async (context: Context, order: OrderRow): Promise<void> => {
   })
   if (order.run !== null) context.world.known.steps.delete(order.run) // the result may be a late one
   await takeTokens(context, order)
-  if (isCopyOrder(order)) noteCopyEnd(context.world, order)
+  if (isCurrent && isCopyOrder(order)) noteCopyEnd(context.world, order)
   context.wake(order.cluster)
 }
+
+/** A late result may be of a deleted cluster. What is stored by name must not pass to the next one. */
+const isOfPresentCluster = async ({ db, world }: Context, { id, cluster }: OrderRow): Promise<boolean> =>
+  world.clusters.has(cluster) && (await readOwner(db, 'orders', id)) !== null
 
 const currentRun = async (context: Context, order: OrderRow): Promise<RunRow | null> => {
   if (order.run === null) return null

@@ -23,17 +23,23 @@ import { queuedOrders } from './queued-orders.ts'
 import { newSecret } from './order-secret.ts'
 import { withdrawn } from './requests.ts'
 
+type Approval = {
+  readonly row: ForecastRow
+  readonly hash: string
+  readonly by: string
+  /** Called under the global lock; it throws to refuse the approval. */
+  readonly check?: () => void
+}
+
 /**
  * Turns a forecast into a run: checks that it is still what would be done, then commits spec, settled choices
  * and run at once.
  */
-export const approve = (
-  context: Context,
-  about: { readonly row: ForecastRow; readonly hash: string; readonly by: string },
-): Promise<RunRow> =>
+export const approve = (context: Context, about: Approval): Promise<RunRow> =>
   context.turn(async () => {
     const { row, by } = about
     if (row.hash !== about.hash) throw new DroverError('forecast.hash', "the hash doesn't match this plan")
+    about.check?.()
     await refuseDecided(context, row.id)
     const content = readContent(row)
     refuseFatal(content)

@@ -8,6 +8,7 @@ import {
   type Settled,
 } from '@drover/protocol'
 import type { Context } from '../context.ts'
+import { incarnationOn, withHostIncarnation } from '../world/later-incarnation.ts'
 import {
   type Named,
   serverToUpdate,
@@ -15,7 +16,7 @@ import {
   tokenHolders,
   withRotations,
 } from '../world/token-holders.ts'
-import { membersOf } from '../world/world.ts'
+import { membersOf, type World } from '../world/world.ts'
 import { tokensFor } from './cluster-tokens.ts'
 import { explainTokenGap, findTokenGap } from './token-gap.ts'
 
@@ -23,17 +24,21 @@ import { explainTokenGap, findTokenGap } from './token-gap.ts'
 const forgottenMembers = ({ world }: Context, plan: Named): readonly TokenHolder[] =>
   world.clusters.has(plan.name) ? [] : tokenHolders(world, plan)
 
-/** The choices for a cluster, with the rotations that its hosts have had if the database doesn't know it. */
-export const withHostRotations = (context: Context, name: string, settled: Settled): Settled =>
-  withRotations(
+/** The choices for a cluster, with the restores and rotations of its hosts if the database doesn't know it. */
+export const withHostHistory = (context: Context, name: string, chosen: Settled): Settled => {
+  if (context.world.clusters.has(name)) return chosen
+  const settled = withHostIncarnation(context.world, { name, settled: chosen })
+  return withRotations(
     settled,
     forgottenMembers(context, { name, settled }).map(({ held }) => held),
   )
+}
 
-const tokenFinding = async (
-  context: Context,
-  { cluster: name, settled, requests }: Forecast,
-): Promise<Finding | null> => {
+const isDeletion = (world: World, { requests }: Forecast): boolean =>
+  requests.some((id) => world.requests.get(id)?.kind === 'delete-cluster')
+
+const tokenFinding = async (context: Context, plan: Forecast): Promise<Finding | null> => {
+  const { cluster: name, settled } = plan
   const { world } = context
   const error = (named: Named, host: string): Finding => ({
     level: 'fatal',
@@ -47,21 +52,26 @@ const tokenFinding = async (
       ? { level: 'note', said: say('finding.tokens-kept', { cluster: name, host: member }), on: [] }
       : error({ name, settled }, member)
   const cluster = world.clusters.get(name)
-  if (cluster === undefined || requests.some((id) => world.requests.get(id)?.kind === 'delete-cluster'))
-    return null
+  if (cluster === undefined || isDeletion(world, plan)) return null
   const host = await findTokenGap(context, cluster)
   return host === null ? null : error(cluster, host)
 }
 
-/** A server that is in a later incarnation than a plan refuses all of its orders. */
-const findRestoredLater = ({ world }: Context, { cluster, settled }: Forecast): readonly Finding[] => {
-  const host = membersOf(world, settled.roles).find(({ id, facts }) => {
-    const claim = facts?.value.facts.claim
-    return (
-      settled.roles[id] === 'server' && claim?.cluster === cluster && claim.incarnation > settled.incarnation
-    )
-  })
-  return host === undefined || world.live.get(host.id)?.online !== true
+/**
+ * A server that is in a later incarnation than a plan refuses all of its orders. A restore is compared by the
+ * incarnation that it starts from: a server that already has the next one would count as restored.
+ */
+const findRestoredLater = ({ world }: Context, plan: Forecast): readonly Finding[] => {
+  const { cluster, settled, requests } = plan
+  if (isDeletion(world, plan)) return []
+  const { incarnation } = (requests.length > 0 ? world.clusters.get(cluster)?.settled : null) ?? settled
+  const host = membersOf(world, settled.roles).find(
+    ({ id }) =>
+      settled.roles[id] === 'server' &&
+      world.live.get(id)?.online === true &&
+      incarnationOn(world, cluster, id) > incarnation,
+  )
+  return host === undefined
     ? []
     : [{ level: 'fatal', said: say('finding.restored-later', { cluster, host: host.name }), on: [] }]
 }

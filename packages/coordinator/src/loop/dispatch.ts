@@ -8,6 +8,7 @@ import { readForecastHash } from '../store/forecasts.ts'
 import type { OrderRow } from '../store/orders.ts'
 import type { RunRow } from '../store/runs.ts'
 import { type Fence, readFence } from '../store/settings.ts'
+import { orderIncarnation } from '../world/later-incarnation.ts'
 import { nameOf } from '../world/name-of.ts'
 import { patchWorld } from '../world/patch-world.ts'
 import { isCloned } from '../world/world.ts'
@@ -49,7 +50,7 @@ export const makeOrders = async (context: Context, about: Ordered): Promise<NewO
     const order = await newOrder(context, {
       action,
       cluster: cluster.name,
-      incarnation: cluster.settled.incarnation,
+      incarnation: orderIncarnation(context.world, cluster, action.host),
       run: run?.id ?? null,
       forecast,
       attempt: run?.attempts[action.key]?.sent ?? 1,

@@ -1,6 +1,7 @@
 import { type Forecast, render, type Said } from '@drover/protocol'
 import type { Context } from '../context.ts'
 import type { ClusterRow } from '../store/clusters.ts'
+import { isHeldAfterRestore } from '../world/recovery.ts'
 import { policyFailure, type PolicyTask } from '../world/tasks.ts'
 import { approve } from './approve.ts'
 import type { StoredForecast } from './make-forecast.ts'
@@ -42,6 +43,13 @@ export const doAlone = async (
       await context.tell({ ...subject, at: context.now(), said: change.blocked(made) })
     throw new Error(made)
   }
-  const run = await approve(context, { row: made.row, hash: made.row.hash, by: change.by })
+  const check = (): void => {
+    // The hold may have begun while the plan was being made.
+    if (isHeldAfterRestore(context.world))
+      throw new Error(
+        "the coordinator's database is from a backup: check it, then run drover recovery confirm",
+      )
+  }
+  const run = await approve(context, { row: made.row, hash: made.row.hash, by: change.by, check })
   await context.tell({ ...subject, at: context.now(), run: run.id, said: change.begun })
 }

@@ -22,12 +22,13 @@ import { settle, type SettleResult } from '../core/planner/settle/settle.ts'
 import type { Caller } from '../core/planner/settle/settle-input.ts'
 import { newId } from '../new-id.ts'
 import { isQuiet } from '../world/is-quiet.ts'
+import { withHostIncarnation } from '../world/later-incarnation.ts'
 import { baseOf, type ClusterRow } from '../store/clusters.ts'
 import { type ForecastRow, insertForecast, readPlan } from '../store/forecasts.ts'
 import { openOrders } from '../world/world.ts'
 import { unmapped } from '../unmapped.ts'
 import { viewOf } from '../world/view.ts'
-import { withHostRotations, withTokenFinding } from './check-plan-tokens.ts'
+import { withHostHistory, withTokenFinding } from './check-plan-tokens.ts'
 import { findArtifacts } from './find-artifacts.ts'
 
 /** A stored forecast beside its parsed content. */
@@ -70,15 +71,14 @@ export const settleNow = async (
     coordinator: context.place,
     callers: callersOf(context),
     ...(about.from === undefined ? {} : { operator: unmapped(about.from) }),
-    incarnation: cluster?.settled.incarnation ?? 1,
-    previous: previous ?? cluster?.settled ?? null,
+    ...startingPoint(context, cluster, previous),
     ...(cluster === undefined ? {} : { approved: cluster.spec }),
     ...(about.isAdoption === true ? { isAdoption: true } : {}),
     followsAddresses: about.followsAddresses,
   })
   return {
     ...result,
-    settled: withWord(withHostRotations(context, about.spec.cluster, result.settled), about.versionWord),
+    settled: withWord(withHostHistory(context, about.spec.cluster, result.settled), about.versionWord),
     input,
     findings: [
       ...result.findings,
@@ -87,6 +87,17 @@ export const settleNow = async (
       ...(about.notes ?? []),
     ],
   }
+}
+
+/** The choices that a plan starts from, in the incarnation that the cluster's servers are in. */
+const startingPoint = (
+  { world }: Context,
+  cluster: ClusterRow | undefined,
+  previous: Settled | undefined,
+): { readonly incarnation: number; readonly previous: Settled | null } => {
+  if (cluster === undefined) return { incarnation: 1, previous: null }
+  const { incarnation } = withHostIncarnation(world, cluster)
+  return { incarnation, previous: { ...(previous ?? cluster.settled), incarnation } }
 }
 
 /** A selector that no host fits may only be misspelt. */

@@ -4,7 +4,7 @@ import { enrolLarge, enrolSite, LARGE, type Site, SMALL, step } from '@drover/te
 import { cutHost, enrolHost, makeScriptedHost } from '@drover/test/kit/coordinator/scripted-host.ts'
 import type { TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { patchWorld } from '../world/patch-world.ts'
 
 /** A site with one more host, which no cluster has. */
@@ -48,6 +48,28 @@ describe.each([
       if (host.labels['role'] === 'server') await cutHost(world.coordinator, host)
     for (let second = 0; second < 60; second += 1) await step(world.coordinator, world.site)
   }
+
+  it('the plan holds no lock while it waits for the checksums of a release, and needs its copy afterwards', async () => {
+    await world.approve(await world.forecast(spec))
+    await world.until('done')
+    copy()
+    await lose()
+    const { context } = world.coordinator
+    const clusters = [...context.world.clusters.values()].map((cluster) => ({
+      ...cluster,
+      spec: { ...cluster.spec, k3s: { version: cluster.spec.k3s.version, origin: 'release' as const } },
+    }))
+    patchWorld(context.world, { clusters })
+    const sums = Promise.withResolvers<Awaited<ReturnType<typeof context.releases.read>>>()
+    const read = vi.spyOn(context.releases, 'read').mockReturnValue(sums.promise)
+    const planned = restore({ onto: 'node-9' })
+    await vi.waitUntil(() => read.mock.calls.length > 0, { timeout: 30_000 })
+    const deletedCopies = [{ cluster: 'home', name: 'snapshot-1' }]
+    const dropped = context.turn(async () => patchWorld(context.world, { deletedCopies }))
+    sums.resolve({ url: '', text: '', failure: null })
+    await dropped
+    expect((await planned).json).toMatchObject({ code: 'snapshot.unknown' })
+  })
 
   it('another host goes on from a copy, and the agents with it', async () => {
     await world.approve(await world.forecast(spec))

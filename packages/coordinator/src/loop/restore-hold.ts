@@ -1,7 +1,10 @@
 import { say } from '@drover/protocol'
 import { commit } from '../commit.ts'
 import type { Context } from '../context.ts'
+import { isDisruptive } from '../core/planner/actions/action.ts'
+import { orderDeadline } from '../core/run/order-deadline.ts'
 import type { Changes } from '../store/changes.ts'
+import type { OrderRow } from '../store/orders.ts'
 import { readSetting } from '../store/settings.ts'
 import { IS_BACKUP } from '../store/sqlite/backup.ts'
 import { summarizeHost } from '../world/host-summary.ts'
@@ -20,15 +23,20 @@ export const saveRestore = async (
   context.world.recovery.restore = record
 }
 
+const isExpiredChange = (order: OrderRow, now: number): boolean =>
+  isDisruptive(order.class) && order.state.kind !== 'queued' && now > orderDeadline(order)
+
 /**
  * Pauses every open run, and ends the orders that would be sent when their host connects. What the backup
- * calls open may have been cancelled or finished long ago.
+ * calls open may have been cancelled or finished long ago. A disruptive order that was sent and has expired
+ * stays: no host begins it any more, and it is the cluster's one change until its host reports.
  */
 const stopOpenWork = ({ world, now }: Holding): Required<Pick<Changes, 'runs' | 'orders' | 'events'>> => {
   const [at, said] = [now(), say('run.paused.restore')]
   const runs = [...world.runs.values()].filter(({ endedAt }) => endedAt === null)
   const orders = [...world.orders.values()].filter(
-    ({ endedAt, host }) => endedAt === null && world.live.get(host)?.online !== true,
+    (order) =>
+      order.endedAt === null && world.live.get(order.host)?.online !== true && !isExpiredChange(order, at),
   )
   return {
     runs: runs.map((run) => ({ ...run, state: { kind: 'paused', said } })),

@@ -1,9 +1,10 @@
-import type { Rotation } from '@drover/protocol'
+import type { Rotation, Settled } from '@drover/protocol'
 import type { Context } from '../context.ts'
 import { findRotation } from '../core/planner/findings/rotation.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import { requireQuiet } from './await-orders.ts'
 import { hostlessServers } from '../world/hostless-nodes.ts'
+import { membersOf, type World } from '../world/world.ts'
 import { nextRevision } from './cluster-tokens.ts'
 import { planInput, type StoredForecast } from './make-forecast.ts'
 import { predictRequest } from './predict-request.ts'
@@ -11,6 +12,17 @@ import { refuseActive } from './requests.ts'
 
 /** What is rotated, and who wants it; `inWindow`: only within the window of upgrades. */
 export type RotationAsked = { readonly what: Rotation; readonly by: string; readonly inWindow?: boolean }
+
+/**
+ * The settled choices with the rotations of certificates that hosts have had and a restored database lacks.
+ * Hosts also count each new CA, as `wantedCertificates` does.
+ */
+const withHostCertificates = (world: World, settled: Settled): Settled => {
+  const { certificates = 0, ca = 0 } = settled.rotated ?? {}
+  const counts = membersOf(world, settled.roles).map(({ facts }) => facts?.value.facts.k3s?.certificates ?? 0)
+  const had = Math.max(0, ...counts) - ca
+  return had > certificates ? { ...settled, rotated: { ...settled.rotated, certificates: had } } : settled
+}
 
 /** Stores the request for a rotation and predicts it: each host is brought to what the cluster then has. */
 export const askRotation = async (
@@ -21,7 +33,9 @@ export const askRotation = async (
   await requireQuiet(context, cluster.name)
   return context.turn(async () => {
     refuseActive(context, cluster)
-    const { spec, settled } = cluster
+    const { spec } = cluster
+    const isRenewing = what === 'certificates' || what === 'ca'
+    const settled = isRenewing ? withHostCertificates(context.world, cluster.settled) : cluster.settled
     const revision = await nextRevision(context, cluster.name, { what, settled })
     const now = planInput(context, cluster.name, { spec, settled, hosts: 'members', requests: [] })
     return predictRequest(

@@ -1,4 +1,4 @@
-import { DroverError, type Finding, type HostId, say } from '@drover/protocol'
+import { DroverError, type Finding, type HostId, say, type Snapshot } from '@drover/protocol'
 import { commit } from '../commit.ts'
 import type { Context } from '../context.ts'
 import type { HeldSnapshot } from '../core/copies/choose-copies.ts'
@@ -13,7 +13,7 @@ import { chooseSnapshot } from './choose-snapshot.ts'
 import { withTokenOf } from './cluster-tokens.ts'
 import type { StoredForecast } from './make-forecast.ts'
 import { moveOnto } from './move-onto.ts'
-import { predictRequest } from './predict-request.ts'
+import { type Asked, predictRequest } from './predict-request.ts'
 import { restoreFindings, type RestoreOptions } from './restore-findings.ts'
 import { withK3sOf } from './with-k3s-of.ts'
 import { newRequest, refuseActive } from './requests.ts'
@@ -64,36 +64,58 @@ export const askRestore = async (
   about: RestoreAsked,
 ): Promise<StoredForecast> => {
   await requireQuiet(context, cluster.name)
-  return context.turn(async () => {
+  refuseActive(context, cluster)
+  // Outside the global lock, because `--onto` and `--with-k3s` may download the checksums of a release.
+  const { target, asked } = await (about.onto === undefined
+    ? restoreInPlace(context, cluster, about)
+    : restoreOnto(context, cluster, { ...about, onto: about.onto }))
+  return context.turn(() => {
     refuseActive(context, cluster)
-    if (about.onto !== undefined) return restoreOnto(context, cluster, { ...about, onto: about.onto })
-    const chosen = await chooseSnapshot(context, cluster, { name: about.snapshot, earlier: about.earlier })
-    const { snapshot, seed } = chosen
-    const fetch = chosen.fetch ?? backupOf(context.world, snapshot)
-    const without = (about.without ?? []).map((name) => awayIn(context, cluster, name)).toSorted()
-    const params = {
-      snapshot: snapshot.name,
-      sha256: snapshot.sha256,
-      ...(fetch === null ? {} : { fetch }),
-      ...(without.length === 0 ? {} : { without }),
-    }
-    const back =
-      about.withK3s === true ? await withK3sOf(context, cluster, { snapshot, by: about.by }) : cluster
-    const settled = await withTokenOf(context, cluster.name, {
-      settled: { ...back.settled, incarnation: cluster.settled.incarnation + 1, seed },
-      print: snapshot.token,
-    })
-    const findings = [
-      ...restoreFindings(context, chosen, about),
-      ...otherSeed(context, cluster, seed),
-      ...('findings' in back ? back.findings : []),
-    ]
-    return predictRequest(
-      context,
-      { ...cluster, spec: back.spec, settled },
-      { kind: 'restore', params, by: about.by, findings },
-    )
+    requireBackup(context, asked.params.fetch)
+    return predictRequest(context, target, asked)
   })
+}
+
+/** Throws snapshot.unknown if a backup was removed during planning. A stored request protects it. */
+const requireBackup = ({ world }: Context, backup: Snapshot | undefined): void => {
+  const all = [...world.copies.values(), ...world.earlierCopies.values()]
+  if (backup !== undefined && !all.some(({ snapshot }) => snapshot.sha256 === backup.sha256))
+    throw new DroverError('snapshot.unknown', `the backup of snapshot ${backup.name} has just been removed`)
+}
+
+/** The request for a restore, and the cluster as it is while that is carried out. */
+type Restore = { readonly target: ClusterRow; readonly asked: Asked<'restore'> }
+
+const restoreInPlace = async (
+  context: Context,
+  cluster: ClusterRow,
+  about: RestoreAsked,
+): Promise<Restore> => {
+  const chosen = await chooseSnapshot(context, cluster, { name: about.snapshot, earlier: about.earlier })
+  const { snapshot, seed } = chosen
+  const fetch = chosen.fetch ?? backupOf(context.world, snapshot)
+  const without = (about.without ?? []).map((name) => awayIn(context, cluster, name)).toSorted()
+  const params = {
+    snapshot: snapshot.name,
+    sha256: snapshot.sha256,
+    ...(fetch === null ? {} : { fetch }),
+    ...(without.length === 0 ? {} : { without }),
+  }
+  const back =
+    about.withK3s === true ? await withK3sOf(context, cluster, { snapshot, by: about.by }) : cluster
+  const settled = await withTokenOf(context, cluster.name, {
+    settled: { ...back.settled, incarnation: cluster.settled.incarnation + 1, seed },
+    print: snapshot.token,
+  })
+  const findings = [
+    ...restoreFindings(context, chosen, about),
+    ...otherSeed(context, cluster, seed),
+    ...('findings' in back ? back.findings : []),
+  ]
+  return {
+    target: { ...cluster, spec: back.spec, settled },
+    asked: { kind: 'restore', params, by: about.by, findings },
+  }
 }
 
 /** That the cluster goes on from another server than the one that it began on. */
@@ -130,10 +152,10 @@ const restoreOnto = async (
   context: Context,
   cluster: ClusterRow,
   about: RestoreAsked & { readonly onto: string },
-): Promise<StoredForecast> => {
+): Promise<Restore> => {
   const moved = await moveOnto(context, cluster, about)
   const { params, spec, settled } = moved
   const findings = [...restoreFindings(context, moved.chosen, about), ...moved.findings]
   const asked = { kind: 'restore', params, by: about.by, findings, hosts: 'all' } as const
-  return predictRequest(context, { ...cluster, spec, settled }, asked)
+  return { target: { ...cluster, spec, settled }, asked }
 }

@@ -149,14 +149,14 @@ describe('with a backup from before the cluster', () => {
   })
 })
 
-it('with a backup from before a snapshot restore, a plan is refused, because the hosts would refuse its orders', async () => {
+it('with a backup from before a snapshot restore, a rotation is refused, because the hosts would refuse its orders', async () => {
   await create()
   const [server] = world.site.hosts
   await forget(async () => {
     const { claim } = server.facts
     server.facts = { ...server.facts, claim: claim && { ...claim, incarnation: 2 } }
   })
-  const plan = await world.forecast(CHANGED)
+  const plan = await rotation('certificates')
   expect(plan.text).toContain('finding.restored-later')
   expect((await world.approve(plan)).json).toMatchObject({ code: 'forecast.fatal' })
 })

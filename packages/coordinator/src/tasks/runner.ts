@@ -47,10 +47,15 @@ const nextFailure = (before: TaskFailure | undefined, message: string, now: numb
   return { message, since, count: (before?.count ?? 0) + 1, retryAt: now + delay }
 }
 
+/** Asked before each job, because a host's greeting can begin the hold at any time. */
+const isHeld = ({ world }: Context, task: Task): boolean =>
+  task.heldAfterRestore === true && isHeldAfterRestore(world)
+
 type RunOptions = { readonly signal?: AbortSignal; readonly retriesOnly?: boolean }
 type Pass = { readonly task: Task; readonly signal: AbortSignal }
 
 const runJob = async (context: Context, { task, signal }: Pass, job: Job): Promise<void> => {
+  if (signal.aborted || isHeld(context, task)) return
   const status = statusOf(context, task)
   const { cluster } = job
   const before = status.failures.get(cluster)
@@ -84,7 +89,7 @@ export const runTask = async (
   { signal = new AbortController().signal, retriesOnly = false }: RunOptions = {},
 ): Promise<void> => {
   const status = statusOf(context, task)
-  if (task.heldAfterRestore === true && isHeldAfterRestore(context.world)) {
+  if (isHeld(context, task)) {
     status.state = 'held'
     return
   }
@@ -94,8 +99,7 @@ export const runTask = async (
     if (name !== null && !context.world.clusters.has(name)) status.failures.delete(name)
   status.state = 'running'
   for (const job of jobsOf(context, task))
-    if (!signal.aborted && (!retriesOnly || status.failures.has(job.cluster)))
-      await runJob(context, { task, signal }, job)
+    if (!retriesOnly || status.failures.has(job.cluster)) await runJob(context, { task, signal }, job)
   status.state = 'idle'
   status.lastRun = { at, durationMs: context.now() - at }
 }

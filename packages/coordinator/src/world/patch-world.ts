@@ -67,11 +67,17 @@ const PATCHES: { readonly [N in keyof Rows]: (world: OpenWorld, row: Rows[N]) =>
   deletedCopies: ({ copies }, { cluster, name }) => void copies.delete(copyKey(cluster, name)),
   deletedEarlierCopies: ({ earlierCopies }, { uid, snapshot }) =>
     void earlierCopies.delete(copyKey(uid, snapshot.name)),
-  deletedClusters: ({ clusters, plans, waiting, orders, networkChecks }, name) => {
+  deletedClusters: (
+    { clusters, plans, waiting, orders, networkChecks, copyErrors, recovery, tasks },
+    name,
+  ) => {
     clusters.delete(name)
     networkChecks.delete(name)
     plans.delete(name)
     waiting.delete(name)
+    copyErrors.delete(name)
+    recovery.tokenReads.delete(name)
+    for (const { failures } of tasks.values()) failures.delete(name)
     for (const [id, order] of orders) if (order.cluster === name && order.endedAt !== null) orders.delete(id)
   },
 }

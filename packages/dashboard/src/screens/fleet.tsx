@@ -122,7 +122,7 @@ const Below = ({ told }: { readonly told: readonly Told[] }) => {
     now,
   } = usePage()
   const own =
-    useAnswer('finding.list', session.cluster === null ? { query: {} } : null, Math.floor(now / 3_600_000))
+    useAnswer('finding.list', session.cluster === null ? { query: {} } : null, Math.floor(now / 15_000))
       .value ?? []
   return (
     <>

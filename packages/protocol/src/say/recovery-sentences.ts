@@ -33,6 +33,6 @@ export const RECOVERY_FIXES = {
   'finding.tokens-old-agent':
     'update it: run drover install-line and paste the line on {server}. Drover then reads the tokens by itself',
   'finding.restored-later':
-    'restore a newer backup of the coordinator with sudo drover-coordinator restore FILE; if {host} is left over from a deleted cluster, run sudo k3s-uninstall.sh there',
+    'once all servers are connected, apply the spec of {cluster} again; if one is lost, restore a newer backup of the coordinator, or run drover release cluster {cluster} --without HOST and adopt the cluster again; if {host} is left over from a deleted cluster, run sudo k3s-uninstall.sh there',
   'finding.tokens-kept': 'nothing to do',
 } as const

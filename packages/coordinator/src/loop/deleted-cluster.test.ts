@@ -1,0 +1,59 @@
+import { call } from '@drover/test/kit/coordinator/call.ts'
+import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
+import { sealTokens } from '@drover/test/kit/coordinator/seal-tokens.ts'
+import { newOrders } from '@drover/test/kit/coordinator/scripted-host.ts'
+import { expect, it } from 'vitest'
+import { commit } from '../commit.ts'
+import { takeReport } from '../intake/take-report.ts'
+import { readOrder } from '../store/orders.ts'
+import { readSecretIds } from '../store/secrets.ts'
+import { tokensSealTo } from './adopted-tokens.ts'
+
+const world = useSite()
+const deleteCluster = async (): Promise<void> => {
+  const body = { confirm: 'home', without: [] }
+  await world.approve(
+    await call(world.coordinator, 'POST /api/v1/clusters/home/deletion', { token: world.admin, body }),
+  )
+  await world.until('done')
+}
+
+it("doesn't leave the errors of a deleted cluster to the next one of its name", async () => {
+  await world.begin()
+  await world.until('done')
+  const { copyErrors, recovery, tasks } = world.coordinator.context.world
+  const failures = new Map([['home', { message: 'no spare', since: 0, count: 1, retryAt: Infinity }]])
+  const about = { summary: '', everyMs: 1, nextRunAt: 0, lastRun: null, lastError: null }
+  tasks.set('repair', { ...about, state: 'idle', failures })
+  copyErrors.set('home', 'no room')
+  recovery.tokenReads.set('home', {
+    order: '',
+    host: world.site.hosts[0].id,
+    at: 0,
+    count: 1,
+    result: 'taken',
+  })
+  await deleteCluster()
+  expect([copyErrors.size, recovery.tokenReads.size, failures.size]).toEqual([0, 0, 0])
+})
+
+it('records the late result of an adoption after the deletion, but stores no tokens under the name', async () => {
+  const [{ coordinator }, [host]] = [world, world.site.hosts]
+  const { db, keys } = coordinator.context
+  await world.begin()
+  await coordinator.plan()
+  const [sent] = newOrders(coordinator, host)
+  const row = await readOrder(db, sent?.id ?? '')
+  if (sent === undefined || row === null) throw new Error('no order')
+  const id = 'ord-aaaaaaaaaaaaaaaa' as typeof sent.id
+  const state = { kind: 'abandoned', at: 0, reason: 'lost' } as const
+  await commit(coordinator.context, { orders: [{ ...row, id, kind: 'k3s.adopt', state, endedAt: 0 }] })
+  await world.until('done')
+  await deleteCluster()
+  const order = { ...sent, id, answerTo: tokensSealTo(keys.kek, id) }
+  const result = { sealed: await sealTokens(order, { server: 'theirs', agent: 'theirs' }) }
+  const report = { order: id, attempt: 1, state: 'done', result, recovered: false, elapsedMs: 1 } as const
+  await takeReport(coordinator.context, host.id, report)
+  expect(await readOrder(db, id)).toMatchObject({ state: { kind: 'done' } })
+  expect((await readSecretIds(db)).filter((one) => one.endsWith('-token'))).toEqual([])
+})
