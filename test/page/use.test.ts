@@ -175,7 +175,7 @@ describe.skipIf(hasNoBrowser())('the web page, by keyboard alone', { timeout: 12
     await page.waitForNetworkIdle({ concurrency: 1 })
     site.coordinator.context.world.tasks.set('example', { ...about, state: 'idle', failures })
     await site.pass(60)
-    await sees(page, /no room/, 'main')
+    await expect.poll(() => inPage(page, "document.querySelector('main').textContent")).toContain('no room')
   })
 
   it('says where a cluster no longer matches its spec', async () => {

@@ -152,7 +152,11 @@ describe('a hold that begins while a task is running', () => {
       task: 'renew-certificates',
       by: 'policy',
       begun: { code: 'run.superseded', args: {} },
-      plan: () => askRotation(context, cluster, { what: 'certificates', by: 'policy' }).finally(hold),
+      plan: async () => {
+        const made = await askRotation(context, cluster, { what: 'certificates', by: 'policy' })
+        await hold()
+        return made
+      },
     })
     await expect(change).rejects.toThrow('drover recovery confirm')
     expect(context.world.runs.get('home')).toBe(run)

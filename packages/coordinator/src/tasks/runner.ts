@@ -51,11 +51,15 @@ const nextFailure = (before: TaskFailure | undefined, message: string, now: numb
 const isHeld = ({ world }: Context, task: Task): boolean =>
   task.heldAfterRestore === true && isHeldAfterRestore(world)
 
+/** A job can fail after its cluster was deleted. */
+const forgetDeletedClusters = ({ world }: Context, { failures }: TaskStatus): void => {
+  for (const name of failures.keys()) if (name !== null && !world.clusters.has(name)) failures.delete(name)
+}
+
 type RunOptions = { readonly signal?: AbortSignal; readonly retriesOnly?: boolean }
 type Pass = { readonly task: Task; readonly signal: AbortSignal }
 
 const runJob = async (context: Context, { task, signal }: Pass, job: Job): Promise<void> => {
-  if (signal.aborted || isHeld(context, task)) return
   const status = statusOf(context, task)
   const { cluster } = job
   const before = status.failures.get(cluster)
@@ -95,11 +99,11 @@ export const runTask = async (
   }
   const at = context.now()
   if (!retriesOnly) status.nextRunAt = at + task.everyMs
-  for (const name of status.failures.keys())
-    if (name !== null && !context.world.clusters.has(name)) status.failures.delete(name)
+  forgetDeletedClusters(context, status)
   status.state = 'running'
-  for (const job of jobsOf(context, task))
-    if (!retriesOnly || status.failures.has(job.cluster)) await runJob(context, { task, signal }, job)
+  const mayRun = ({ cluster }: Job): boolean =>
+    !signal.aborted && !isHeld(context, task) && (!retriesOnly || status.failures.has(cluster))
+  for (const job of jobsOf(context, task)) if (mayRun(job)) await runJob(context, { task, signal }, job)
   status.state = 'idle'
   status.lastRun = { at, durationMs: context.now() - at }
 }
