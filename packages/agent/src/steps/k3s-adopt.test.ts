@@ -35,6 +35,16 @@ describe('k3s.adopt', () => {
     ])
   })
 
+  it('renames data that a restore set aside before a release, so the next restore keeps the current data', async () => {
+    const root = await fresh('k3s.adopt')
+    const server = `${root}/var/lib/rancher/k3s/server`
+    mkdirSync(`${server}/db.before-2`)
+    expect(await carryOut({ root, order: order() })).toMatchObject({ type: 'DONE' })
+    expect(readdirSync(server).filter((name) => name.startsWith('db.before'))).toEqual([
+      `db.before-2.${order().id}`,
+    ])
+  })
+
   it('removes the 60-adopted.yaml of an earlier adoption when the spec has all settings', async () => {
     const root = await fresh('k3s.adopt')
     writeFileSync(`${root}${K3S}/config.yaml.d/60-adopted.yaml`, 'disable: [traefik]\n')

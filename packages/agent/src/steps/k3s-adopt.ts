@@ -4,8 +4,9 @@ import { wantedFiles, type WantedFile } from '../core/k3s/files.ts'
 import { renderMark } from '../core/k3s/marks.ts'
 import { bareToken } from '../core/k3s/token.ts'
 import type { HostReader, HostWriter } from '../host/host.ts'
-import { type AbsolutePath, absolutePath } from '../host/path.ts'
-import { readDatastore } from '../host/read/datastore.ts'
+import { type AbsolutePath, absolutePath, below } from '../host/path.ts'
+import { readAsides } from '../host/read/asides.ts'
+import { K3S_SERVER, readDatastore } from '../host/read/datastore.ts'
 import { AT, readClaim, readInstalled, readStarted, settingsDigest } from '../host/read/k3s-marks.ts'
 import { type ClusterTokens, readClusterTokens } from '../host/read/tokens.ts'
 import { unitIsUp } from '../host/read/unit-is-up.ts'
@@ -135,6 +136,15 @@ const noteStart = async (host: HostWriter, { order, params }: Context): Promise<
 }
 
 /**
+ * An adopted cluster counts its restores from the start. A later restore would take a `db.before-N` from
+ * before a release for its own rollback copy, and delete the current data instead of setting it aside.
+ */
+const renameOldAsides = async (host: HostWriter, { order }: Context): Promise<void> => {
+  for (const { name } of await readAsides(host, Infinity))
+    await host.files.rename(below(K3S_SERVER, name), below(K3S_SERVER, `${name}.${order.id}`))
+}
+
+/**
  * Ours come first, then the others go: whenever k3s starts in between, it finds each setting at least once.
  * The claim comes last.
  */
@@ -147,6 +157,7 @@ const apply = async (host: HostWriter, context: Context): Promise<{ changed: str
   for (const file of files.filter((one) => !claim.includes(one)))
     await host.files.write(absolutePath(file.path), file.text, file.mode)
   await clearSources(host, role)
+  await renameOldAsides(host, context)
   // One from an earlier adoption would override the spec.
   if (Object.keys(kept).length === 0) await host.files.remove(ADOPTED_FILE)
   await host.units.reload()
