@@ -43,22 +43,21 @@ export const artifacts: Handlers<'artifact'> = {
     return artifact
   },
 
-  'artifact.remove': (context, { params: { sha256 } }) =>
-    context.turn(async () => {
-      const users = usersOf(context.world, sha256)
-      const run = users.map(({ name }) => context.world.runs.get(name)).find((one) => one?.endedAt === null)
-      if (run !== undefined)
-        throw new DroverError(
-          'resource.conflict',
-          `run ${run.id} of cluster ${run.cluster} needs this file: wait until it has ended, or cancel it`,
-        )
-      // The file goes first: where that is cut short it is still listed, and can be removed again.
-      await rm(join(context.home.artifacts, sha256), { force: true })
-      if (!(await deleteArtifact(context.db, sha256)))
-        throw new DroverError('artifact.unknown', `there is no file with the SHA-256 ${sha256}`)
-      context.wake(null)
-      return { removed: sha256, usedBy: users.map(({ name }) => name as ClusterName) }
-    }),
+  'artifact.remove': async (context, { params: { sha256 } }) => {
+    const users = usersOf(context.world, sha256)
+    const run = users.map(({ name }) => context.world.runs.get(name)).find((one) => one?.endedAt === null)
+    if (run !== undefined)
+      throw new DroverError(
+        'resource.conflict',
+        `run ${run.id} of cluster ${run.cluster} needs this file: wait until it has ended, or cancel it`,
+      )
+    // The file goes first: where that is cut short it is still listed, and can be removed again.
+    await rm(join(context.home.artifacts, sha256), { force: true })
+    if (!(await context.turn(() => deleteArtifact(context.db, sha256))))
+      throw new DroverError('artifact.unknown', `there is no file with the SHA-256 ${sha256}`)
+    context.wake(null)
+    return { removed: sha256, usedBy: users.map(({ name }) => name as ClusterName) }
+  },
 
   'artifact.download': async ({ assets, home, world }, { params: { sha256 } }, reply) => {
     const manifest = manifestIn(world, sha256)

@@ -76,16 +76,12 @@ type Approving = { readonly run: RunRow; readonly replaced: RunRow | null; reado
 
 const approvedCluster = ({ world, now }: Context, content: Forecast): ClusterRow => {
   const before = world.clusters.get(content.cluster)
-  const isSameSpec = before !== undefined && isDeepStrictEqual(before.spec, content.spec)
-  return {
-    name: content.cluster,
-    uid: before?.uid ?? newClusterUid(content.cluster),
-    revision: (before?.revision ?? 0) + (content.requests.length > 0 && isSameSpec ? 0 : 1),
-    generation: (before?.generation ?? 0) + 1,
-    spec: content.spec,
-    settled: content.settled,
-    createdAt: before?.createdAt ?? now(),
-  }
+  const { cluster: name, spec, settled } = content
+  if (before === undefined)
+    return { name, uid: newClusterUid(name), revision: 1, generation: 1, spec, settled, createdAt: now() }
+  const keepsSpec = content.requests.length > 0 && isDeepStrictEqual(before.spec, spec)
+  const revision = before.revision + (keepsSpec ? 0 : 1)
+  return { ...before, revision, generation: before.generation + 1, spec, settled }
 }
 
 /** Requests that need an approval and that this one does not carry out. */

@@ -11,10 +11,10 @@ export const ADOPTION_SENTENCES = {
     "k3s on {host} runs with values that Drover can't write to a config file: {options}",
   'finding.adopt.dual-stack': 'the cluster is dual-stack, but the Node of {host} shows only the address {ip}',
   'finding.adopt.service-losses':
-    "Drover's unit for k3s on {host} doesn't have these settings of the present one: {settings}",
+    "Drover's unit {unit} on {host} doesn't have these settings of the present one: {settings}",
   'finding.service-override': 'on {host}, {file} sets {name} for k3s, which overrides the spec',
   'finding.settings-repairable':
-    "k3s on {host} won't start correctly: an earlier version of Drover wrote wrong values for {options} when it adopted the cluster",
+    "k3s on {host} won't start correctly: an earlier version of Drover wrote wrong values for {options} when it adopted {cluster}",
   'finding.settings-damaged':
     "k3s on {host} won't start: an earlier version of Drover wrote wrong values for {options}, and before-drover doesn't have the right ones",
   'finding.settings-unchecked':
