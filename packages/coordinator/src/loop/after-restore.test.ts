@@ -171,7 +171,7 @@ describe('no hold begins', () => {
     })
 
   const takeBack = (coordinator: typeof world.coordinator, { keys, id }: ScriptedHost) =>
-    coordinator.decide.resume({ ...greetingOf(keys), claimed: { nodeId: id, serial: 2, at: 1 } })
+    coordinator.decide.resume({ ...greetingOf(keys), claimed: { nodeId: id, nodePub: '', serial: 2, at: 1 } })
 
   it.each([
     ['enrolled', enrolHost],

@@ -115,7 +115,7 @@ describe('a restart on a server that is cut off', () => {
       expect.objectContaining({
         id,
         state: 'abandoned',
-        detail: expect.stringContaining('may still be running'),
+        detail: expect.stringContaining('may still be running') as string,
       }),
     )
     await world.until('asking')

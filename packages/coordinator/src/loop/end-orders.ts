@@ -26,11 +26,11 @@ const isLost = (world: World, name: string, host: HostId): boolean => {
 /** Why an order's host can't be waited for any longer, or null. */
 const hostReason = ({ world, now }: Context, order: OrderRow): AbandonReason | null => {
   if (!world.hosts.has(order.host)) return 'removed'
-  const { online = false, onlineAt = now(), heardAt = onlineAt } = world.live.get(order.host) ?? {}
-  if (online) return null
+  const live = world.live.get(order.host)
+  if (live === undefined || live.online) return null
   if (isLost(world, order.cluster, order.host)) return 'lost'
   const canMove = order.run === null && !isDisruptive(order.class)
-  return canMove && now() - heardAt > UNREACHABLE_MS ? 'unreachable' : null
+  return canMove && now() - (live.heardAt ?? live.onlineAt) > UNREACHABLE_MS ? 'unreachable' : null
 }
 
 /**

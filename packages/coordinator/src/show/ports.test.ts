@@ -29,7 +29,7 @@ const show = (spec: ReturnType<typeof buildSpec>, from?: string) => {
   }
   const shown = showPorts(
     world,
-    { name: 'home', uid: 'home.1', revision: 1, createdAt: 0, spec, settled },
+    { name: 'home', uid: 'home.1', revision: 1, generation: 1, createdAt: 0, spec, settled },
     from,
   )
   const lines = shown.openings.map(

@@ -110,11 +110,10 @@ describe('the schedule', () => {
   })
 
   it("neither overlaps a slow task nor lets it delay another, and aborts it when it's stopped", async () => {
-    const slow = vi.fn(
-      (_context: unknown, signal: AbortSignal) =>
-        new Promise((resolve) => signal.addEventListener('abort', resolve)),
+    const slow = vi.fn<(context: unknown, signal: AbortSignal) => Promise<unknown>>(
+      (_context, signal) => new Promise((resolve) => signal.addEventListener('abort', resolve)),
     )
-    const quick = vi.fn(async () => undefined)
+    const quick = vi.fn<() => Promise<void>>().mockResolvedValue()
     const stop = start(
       { ...ABOUT, name: 'slow', atStart: true, run: slow },
       { ...ABOUT, atStart: true, run: quick },

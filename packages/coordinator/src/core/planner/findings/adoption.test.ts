@@ -59,7 +59,7 @@ describe('what speaks against taking over a k3s', () => {
       { serviceOverrides: { ExecStart: '/etc/systemd/system/k3s.service.d/override.conf' } },
     ],
     [
-      "asks Drover's unit for k3s on one doesn't have these settings of the present one: $GOGC, After",
+      "asks Drover's unit k3s on one doesn't have these settings of the present one: $GOGC, After",
       { serviceLosses: ['$GOGC', 'After'] },
     ],
     [
