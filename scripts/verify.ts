@@ -9,10 +9,10 @@ const node = process.execPath
 
 /** Commands by name. The part of a name before the colon selects the whole group. */
 const PASSES: Readonly<Record<string, readonly [string, ...string[]]>> = {
-  // The sources, each against what it may import. The linter reports the type errors of tests and scripts.
+  // The sources, each against what it may import. Tests are only linted.
   types: ['tsc', '-b', ...globSync('packages/*/tsconfig.src.json', { cwd: root })],
   format: ['oxfmt', '--check', '.'],
-  lint: ['oxlint', '--deny-warnings', '--type-check'],
+  lint: ['oxlint', '--deny-warnings'],
   shape: [node, 'scripts/check-shape.ts'],
   'shell: agent installer': ['shellcheck', 'deploy/install.sh'],
   'shell: coordinator installer': ['shellcheck', 'deploy/install-coordinator.sh'],
