@@ -79,6 +79,7 @@ export const askApi = (world: SimWorld, machine: Machine, path: string): Answer 
   const { k3s } = machine
   if (k3s?.api !== true) return null
   if (!isApiReady(world, machine) || k3s.store === null) return { status: 500, body: 'etcd failed' }
+  if (path.startsWith('/apis/longhorn.io/')) return { status: 404, body: '404 page not found\n' }
   const [, name] = /^\/api\/v1\/nodes\/([^/]+)$/.exec(path) ?? []
   if (name === undefined) return { status: 200, body: 'ok' }
   const node = k3s.store.nodes.get(name)

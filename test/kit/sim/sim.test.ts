@@ -45,6 +45,7 @@ describe('whatever happens, it comes to the same cluster', () => {
     ['sqlite-to-three', 1] as [string, number],
     ['sqlite-to-three', 2] as [string, number],
     ['five', 1] as [string, number],
+    ['five-to-three', 30] as [string, number],
     ['three', 47] as [string, number],
     ['three-back', 1] as [string, number],
     ['three-back', 2] as [string, number],
