@@ -8,7 +8,7 @@ import { awaitUpgraded } from '../upgrade/await-upgraded.ts'
 import { batchOf } from '../upgrade/batch.ts'
 import { drainFirst } from '../upgrade/drain.ts'
 import { isUpgrade } from '../upgrade/is-upgrade.ts'
-import { drainOf } from '../servers/under-way.ts'
+import { drainOf, isBeingConfigured } from '../servers/under-way.ts'
 import { heldByWindow, waitWindow } from '../upgrade/window.ts'
 import { perMember, type HostDecision } from './per-member.ts'
 import { lacks } from '../actions/prepared.ts'
@@ -86,7 +86,10 @@ const dueNow = (input: PlanInput): Due => {
 const decide = (input: PlanInput): RuleResult => {
   const { due, waits } = dueNow(input)
   const servers = nextServer(input, due)
-  const agents = servers.length > 0 ? [] : nextAgents(input, due)
+  // A server that is still getting its settings isn't due yet, but it restarts before the agents too.
+  const isServersTurn =
+    servers.length > 0 || stayersOf(input, 'server').some(({ id }) => isBeingConfigured(input, id))
+  const agents = isServersTurn ? [] : nextAgents(input, due)
   const seed = seedOf(input)
   if (agents.length > 0 && seed !== undefined && !isApiUp(input))
     return ruleResult([], [...waits, waitApi(speakerOf(input, seed))])

@@ -80,3 +80,18 @@ it('an agent that is down with older settings is started while another host is s
     'k3s.start w2',
   )
 })
+
+it('an agent whose new settings were written first does not restart while its server is getting them', () => {
+  const [one, w1] = [hostIdOf('one'), hostIdOf('w1')]
+  const { k3s } = whole.view.hosts[w1]?.own ?? {}
+  const written = withFacts(whole, k3s ? { [w1]: { k3s: { ...k3s, current: false } } } : {})
+  const order = {
+    key: `k3s.config@${one}#{}`,
+    host: one,
+    class: 'prepare',
+    change: null,
+    endedAt: null,
+  } as const
+  expect(does(written)).toContain('k3s.start w1')
+  expect(does({ ...written, open: [order] })).not.toContain('k3s.start w1')
+})

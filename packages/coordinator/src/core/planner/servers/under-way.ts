@@ -13,3 +13,8 @@ export const drainOf = ({ open, view }: PlanInput, id: HostId): OpenOrder | unde
       endedAt === null &&
       view.hosts[host]?.online.value === true,
   )
+
+/** True while a connected host has an order that writes its k3s settings, or hasn't reported since that order. */
+export const isBeingConfigured = ({ open, view }: PlanInput, id: HostId): boolean =>
+  view.hosts[id]?.online.value === true &&
+  open.some(({ host, key }) => host === id && key.startsWith('k3s.config@'))
