@@ -99,6 +99,8 @@ describe('a host that never comes back', () => {
     ['one', 1],
     // The start of another agent times out just as its Node comes, and then its token changes.
     ['three', 19],
+    // An agent is gone before it is adopted.
+    ['adopt', 30],
   ] as const)('harms nobody else, and the cluster can be given up: %s, seed %i', async (name, seed) => {
     const { faults } = await told(name, seed, ONE_GONE)
     expect({ faults, again: `${again(name, seed)} gone` }).toEqual({

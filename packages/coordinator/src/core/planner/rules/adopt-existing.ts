@@ -46,7 +46,7 @@ const decideHost = (input: PlanInput, member: Member): HostDecision => {
 
 /**
  * Takes over what runs: the first server, which tells the tokens, then all others at once. Nothing restarts,
- * and every other rule rests until all are Drover's.
+ * and every other rule rests until all are Drover's, except that snapshots begin once the servers are.
  */
 export const adoptExisting: Rule = {
   independent: false,
