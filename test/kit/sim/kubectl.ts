@@ -78,11 +78,16 @@ export const runKubectl = (world: SimWorld, { machine, by }: Asking, args: reado
 export const askApi = (world: SimWorld, machine: Machine, path: string): Answer => {
   const { k3s } = machine
   if (k3s?.api !== true) return null
-  if (!isApiReady(world, machine) || k3s.store === null) return { status: 500, body: 'etcd failed' }
+  return isApiReady(world, machine) && k3s.store !== null
+    ? readPath(k3s.store, path)
+    : { status: 500, body: 'etcd failed' }
+}
+
+const readPath = (store: SimStore, path: string): Answer => {
   if (path.startsWith('/apis/longhorn.io/')) return { status: 404, body: '404 page not found\n' }
   const [, name] = /^\/api\/v1\/nodes\/([^/]+)$/.exec(path) ?? []
   if (name === undefined) return { status: 200, body: 'ok' }
-  const node = k3s.store.nodes.get(name)
+  const node = store.nodes.get(name)
   return node === undefined
     ? { status: 404, body: '{}' }
     : {
