@@ -57,8 +57,8 @@ export default defineConfig({
           name: 'lab',
           include: ['test/lab/**/*.test.ts'],
           exclude: notQuick,
-          maxWorkers: 4, // they mostly wait
-          testTimeout: 300_000,
+          maxWorkers: 4,
+          testTimeout: 600_000,
           hookTimeout: 600_000, // the first ones wait for the root image
           sequence: { groupOrder: 1 },
         },

@@ -19,4 +19,4 @@ const lanes: Lanes = Object.fromEntries(
     ['vitest', 'run', '--project=slow*', ...paths] as const,
   ]),
 )
-process.exitCode = (await runLanes(lanes, console.log)) ? 0 : 1
+process.exitCode = (await runLanes([lanes], console.log)) ? 0 : 1

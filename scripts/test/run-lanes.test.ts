@@ -4,9 +4,9 @@ import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { type Lanes, runLanes } from './run-lanes.ts'
 
-const run = async (lanes: Lanes): Promise<{ isOk: boolean; lines: readonly string[] }> => {
+const run = async (...stages: Lanes[]): Promise<{ isOk: boolean; lines: readonly string[] }> => {
   const lines: string[] = []
-  const isOk = await runLanes(lanes, (line) => lines.push(line.replace(/ \(\d+ s\)$/, '')))
+  const isOk = await runLanes(stages, (line) => lines.push(line.replace(/ \(\d+ s\)$/, '')))
   return { isOk, lines }
 }
 
@@ -19,6 +19,14 @@ it('runs lanes at the same time, marks their output and adds up their counts', a
   })
   expect([isOk, lines.slice(-3)]).toEqual([true, ['unit: ok', 'lab: ok', '7 passed, 0 failed, 3 skipped']])
   expect(lines).toContain('[lab] warning')
+})
+
+it('starts a stage when the one before has ended, also after a failure', async () => {
+  const { isOk, lines } = await run(
+    { unit: ['sh', '-c', 'seq 20000 >/dev/null; echo first; false'] },
+    { lab: ['echo', 'second'] },
+  )
+  expect([isOk, lines.slice(0, 2)]).toEqual([false, ['[unit] first', '[lab] second']])
 })
 
 it.each<[string, Lanes[string]]>([

@@ -26,9 +26,16 @@ const runLane = async (name: string, [command, ...args]: Lanes[string], print: P
   return { isOk, counts, summary: `${name}: ${isOk ? 'ok' : 'FAILED'} (${seconds} s)` }
 }
 
-/** Runs all lanes at the same time and to their end, then prints the totals. True if all have passed. */
-export const runLanes = async (lanes: Lanes, print: Print): Promise<boolean> => {
-  const results = await Promise.all(Object.entries(lanes).map(([name, argv]) => runLane(name, argv, print)))
+/**
+ * Runs one stage after the other, and the lanes of a stage at the same time. All run to their end, and then
+ * the totals are printed. True if all have passed.
+ */
+export const runLanes = async (stages: readonly Lanes[], print: Print): Promise<boolean> => {
+  const results: Result[] = []
+  for (const lanes of stages)
+    results.push(
+      ...(await Promise.all(Object.entries(lanes).map(([name, argv]) => runLane(name, argv, print)))),
+    )
   const total = (index: number): string =>
     String(results.reduce((sum, { counts }) => sum + (counts[index] ?? 0), 0))
   print('')

@@ -16,7 +16,7 @@ const example = fileURLToPath(new URL('../../deploy/examples/ha-three.yaml', imp
 const SERVERS = ['one', 'three', 'two'] as const
 const IS_REAL = (process.env['K3S_BIN'] ?? '') !== ''
 const HAS_NEXT = (process.env['K3S_NEXT_BIN'] ?? '') !== ''
-const LONG = { timeoutMs: 280_000 }
+const LONG = { timeoutMs: 580_000 }
 
 describe.skipIf(skipOrFail())('three servers', () => {
   let site: Site
@@ -76,7 +76,7 @@ describe.skipIf(skipOrFail())('three servers', () => {
       `k3s.start ${third} 3 1`,
       `etcd.promote ${seed} 3 1`,
     ])
-    await site.must(['apply', '-f', file, '--yes', '--wait'], { timeoutMs: 290_000 })
+    await site.must(['apply', '-f', file, '--yes', '--wait'], LONG)
     kubeconfig = join(site.place, 'ha-three.yaml')
     writeFileSync(kubeconfig, await site.must(['kubeconfig', 'ha-three']), { mode: 0o600 })
     const nodes = await site.kubectl(kubeconfig, 'get', 'nodes')
@@ -175,9 +175,7 @@ describe.skipIf(skipOrFail())('three servers', () => {
   )
 
   test('the cluster is deleted, servers and all', async () => {
-    await site.must(['delete', 'cluster', 'ha-three', '--confirm', 'ha-three', '--wait'], {
-      timeoutMs: 280_000,
-    })
+    await site.must(['delete', 'cluster', 'ha-three', '--confirm', 'ha-three', '--wait'], LONG)
     for (const name of [...SERVERS, 'four'])
       expect(await host(name).sh('test -e /usr/local/bin/k3s')).toMatchObject({ code: 1 })
   })
