@@ -1,10 +1,21 @@
 import { type Action, type PlanInput, type RequestId, type Said } from '@drover/protocol'
 import { makeAction } from './action.ts'
 import { isOnEtcd } from '../servers/datastore.ts'
-import type { Member } from '../servers/members.ts'
+import { type Member, membersOf } from '../servers/members.ts'
 
 /** What a snapshot is taken for: its name, why, and the request of a person where one asked. */
 export type Taking = { readonly name: string; readonly why: Said; readonly request?: RequestId }
+
+/**
+ * Returns the connected server that already has an order for this snapshot. The order stays with it: a second
+ * server would store different data under the same name, and a restore could pick either.
+ */
+export const takerOf = (input: PlanInput, name: string): Member | undefined => {
+  const hosts = input.open
+    .filter(({ key }) => key.startsWith('snapshot.take@') && key.includes(`"name":${JSON.stringify(name)}`))
+    .map(({ host }) => host)
+  return membersOf(input, 'server').find(({ id, online }) => hosts.includes(id) && online.value)
+}
 
 /** Takes a snapshot of the cluster's datastore on a server. */
 export const takeAction = (input: PlanInput, server: Member, { name, why, request }: Taking): Action => {
@@ -15,5 +26,5 @@ export const takeAction = (input: PlanInput, server: Member, { name, why, reques
     datastore: isOnEtcd(input) ? ('etcd' as const) : ('sqlite' as const),
     ...(request === undefined ? {} : { request }),
   }
-  return makeAction(['snapshot.take', server.id], params, why)
+  return makeAction(['snapshot.take', (takerOf(input, name) ?? server).id], params, why)
 }

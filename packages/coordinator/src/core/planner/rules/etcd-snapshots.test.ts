@@ -77,6 +77,16 @@ describe('a snapshot of etcd that somebody asked for', () => {
     ).toEqual([])
   })
 
+  it('is not ordered from a second server while the first is still taking it', () => {
+    const open = planCluster(inputOf({ requests: asking() })).actions.map((one) => ({
+      ...one,
+      endedAt: null,
+    }))
+    expect(open.map(({ host }) => host)).toEqual([IDS.two])
+    expect(told({ ...inputOf({ requests: asking(), leader: 'two' }), open })).toEqual([])
+    expect(told({ ...inputOf({ requests: asking(), facts: { two: { etcd: 'none' } } }), open })).toEqual([])
+  })
+
   it('waits where no member votes, which it says', () => {
     const silent = { etcd: 'unhealthy' } as const
     const input = inputOf({ requests: asking(), facts: { one: silent, two: silent, three: silent } })

@@ -8,7 +8,7 @@ import { freeName, isHeld, isOfKind, restoreOf } from '../requests.ts'
 import { ROTATION_KINDS } from '../rotations/index.ts'
 import { snapshotServers } from '../servers/snapshot-servers.ts'
 import { needsRestart } from '../actions/start-action.ts'
-import { takeAction, type Taking } from '../actions/take-action.ts'
+import { takeAction, takerOf, type Taking } from '../actions/take-action.ts'
 import { snapshotBefore } from '../upgrade/way-back.ts'
 import { heldByWindow } from '../upgrade/window.ts'
 
@@ -48,14 +48,6 @@ const owedForVersion = (input: PlanInput, server: Member): Taking | null => {
 
 const owed = (input: PlanInput, server: Member): Taking | null =>
   owedForVersion(input, server) ?? owedForRotation(input, server)
-
-/** The server that is at it already, if it is there. */
-const takerOf = (input: PlanInput, name: string): Member | undefined => {
-  const order = input.open.find(
-    ({ key }) => key.startsWith('snapshot.take@') && key.includes(`"name":${JSON.stringify(name)}`),
-  )
-  return membersOf(input, 'server').find(({ id, online }) => id === order?.host && online.value)
-}
 
 /** The server that gives it: the one that goes on, and on etcd another one where that has no vote. */
 const giverOf = (input: PlanInput, server: Member, { name }: Taking): Member | undefined =>
