@@ -18,7 +18,7 @@ const onLabHosts = {
 }
 const slow = { testTimeout: 1_800_000, hookTimeout: 600_000 }
 
-// vitest takes its configuration from the default export: the one place where there is one.
+// vitest requires a default export. This is the only one in the repository.
 export default defineConfig({
   test: {
     passWithNoTests: true,
@@ -28,7 +28,7 @@ export default defineConfig({
     experimental: { viteModuleRunner: false, nodeLoader: false },
     setupFiles: ['scripts/test/restore-globals.ts'],
     env: { NODE_COMPILE_CACHE: `${import.meta.dirname}/node_modules/.cache/node-compile` },
-    testTimeout: 120_000, // a loaded machine is no failure
+    testTimeout: 120_000, // generous, so that a busy machine doesn't fail tests
     hookTimeout: 120_000,
     expect: { poll: { timeout: 30_000 } },
     maxWorkers: '100%', // the default leaves one of two processors idle
@@ -59,7 +59,7 @@ export default defineConfig({
           exclude: notQuick,
           maxWorkers: 4,
           testTimeout: 600_000,
-          hookTimeout: 600_000, // the first ones wait for the root image
+          hookTimeout: 600_000, // the first tests wait for the root image to be built
           sequence: { groupOrder: 1 },
         },
       },

@@ -1,5 +1,5 @@
-// The budgets on the shape of the code that the linter does not know. Prints a table, exits 1 where one is
-// over.
+// Checks the code size and structure budgets that the linter doesn't cover. Prints a table, and exits with 1
+// if a budget is exceeded.
 import { globSync, readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { judgeShape } from './shape/judge-shape.ts'

@@ -13,7 +13,7 @@ export class ClosingLine implements Reporter {
         count[test.result().state]++
         own++
       }
-      if (module.state() === 'failed' && own === 0) count.failed++ // a file that did not load
+      if (module.state() === 'failed' && own === 0) count.failed++ // the test file failed to load
     }
     console.log(`\n${count.passed} passed, ${count.failed} failed, ${count.skipped + count.pending} skipped`)
   }

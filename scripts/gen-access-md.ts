@@ -1,8 +1,8 @@
-// docs/reference/access.md: which role may use which route, from the rights that the table of routes declares.
+// Generates docs/reference/access.md, which lists the routes that each role may use, from the route table.
 import { API_ROLES, hasRight, type Route, ROUTES, type Subject } from '@drover/protocol'
 import { writeGenerated } from './generated.ts'
 
-/** What a token for one cluster gets of a route about each. */
+/** What a token scoped to one cluster can access, for each route subject. */
 const WITHIN: Readonly<Record<Subject, string>> = {
   cluster: 'that cluster',
   host: 'its hosts',

@@ -1,5 +1,6 @@
-// node scripts/gen-api-level.ts LEVEL OPENAPI.json.gz: writes what the clients of a closed API level accept,
-// from the openapi.json of its release, to packages/coordinator/src/api-levels/level-LEVEL.ts.
+// Usage: node scripts/gen-api-level.ts LEVEL OPENAPI.json.gz. Reads a release's openapi.json and writes the
+// response shapes that clients of that frozen API level accept to
+// packages/coordinator/src/api-levels/level-LEVEL.ts.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
 

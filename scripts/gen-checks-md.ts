@@ -1,4 +1,4 @@
-// docs/reference/checks.md: what a host is checked for, from the one list of checks.
+// Generates docs/reference/checks.md from the list of host checks.
 import { CHECKS, type CheckText } from '@drover/protocol'
 import { writeGenerated } from './generated.ts'
 

@@ -1,4 +1,4 @@
-// docs/reference/cli.md: every command of the CLI with its arguments and options, from the program itself.
+// Generates docs/reference/cli.md from the CLI's own commands, arguments and options.
 import { buildProgram } from '../packages/cli/src/program.ts'
 import { createFakeIo } from '@drover/test/kit/cli/fake-io.ts'
 import { writeGenerated } from './generated.ts'

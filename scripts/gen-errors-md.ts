@@ -1,4 +1,4 @@
-// docs/reference/errors.md: the one error table.
+// Generates docs/reference/errors.md from the error table.
 import { ERRORS } from '@drover/protocol'
 import { writeGenerated } from './generated.ts'
 

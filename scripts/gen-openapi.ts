@@ -1,8 +1,8 @@
-// openapi/openapi.json: the coordinator's REST API, from the schemas that validate it.
+// Generates openapi/openapi.json from the schemas that validate the coordinator's REST API.
 import { startTestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import { writeGenerated } from './generated.ts'
 
-/** Each coordinator serves the description with its own addresses. */
+/** This is a placeholder, because each coordinator serves the description with its own addresses. */
 const servers = [{ url: 'https://{host}:8443', variables: { host: { default: 'localhost' } } }]
 
 const coordinator = await startTestCoordinator()

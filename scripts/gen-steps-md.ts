@@ -1,4 +1,4 @@
-// docs/reference/steps.md: the catalogue of steps, from their definitions.
+// Generates docs/reference/steps.md from the step definitions.
 import * as z from 'zod'
 import { render, STEPS, type StepDefinition } from '@drover/protocol'
 import { writeGenerated } from './generated.ts'

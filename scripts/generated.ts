@@ -1,4 +1,4 @@
-// Writes a generated file, or with --check compares it with the one that is committed and exits 1 where they
+// Writes a generated file. With --check, compares it with the committed file instead and exits with 1 if they
 // differ.
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, relative } from 'node:path'
@@ -6,7 +6,10 @@ import { fileURLToPath } from 'node:url'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 
-/** Writes `text` to a path of the repository, or checks that it is there already; `script` is what makes it. */
+/**
+ * Writes `text` to a repository path, or checks that the file is up to date. `script` names the generator in
+ * the error message.
+ */
 export const writeGenerated = (path: string, text: string, script: string): void => {
   const file = `${root}${path}`
   const isSame = existsSync(file) && readFileSync(file, 'utf8') === text

@@ -1,5 +1,5 @@
-// npm run package: everything that is shipped, for both architectures, into dist/. `-- --fast`: this
-// architecture only, packed quickly, for tests and the demo.
+// `npm run package` builds all release artifacts for both architectures into dist/. With `-- --fast`, it
+// builds only the current architecture with fast compression, for tests and the demo.
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'

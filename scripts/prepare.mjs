@@ -1,5 +1,5 @@
-// What npm runs before it packs this repository, for `npm pack` and `npm install git+…`: builds dist/npm.
-// Plain JavaScript for any Node >= 18, as run.mjs, which brings the tools.
+// Builds dist/npm. npm runs this before packing the repository, for `npm pack` and `npm install git+…`. It is
+// plain JavaScript for any Node >= 18, like run.mjs, which installs the tools.
 import { spawnSync } from 'node:child_process'
 import { cpSync, existsSync, lstatSync, realpathSync, rmSync } from 'node:fs'
 import process from 'node:process'
@@ -7,14 +7,14 @@ import { fileURLToPath } from 'node:url'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 
-/** In a clone that npm makes for an installation, and deletes afterwards. */
+/** True in the temporary clone that npm creates for an installation. */
 const isClone = /\/_cacache\/tmp\/[^/]+\/$/.test(root)
 
 /**
- * `npm install -g git+…` prepares its clone by an `npm install` that is global too, and so leaves a link to
- * the clone where the package belongs. What is packed then would go through that link into the clone, which
- * npm deletes: nothing would be installed (npm 9.4 to 11, https://github.com/npm/cli/issues/6984). So the
- * link becomes a folder, with the commands in it that npm links next.
+ * Works around an npm bug (9.4 to 11, https://github.com/npm/cli/issues/6984). `npm install -g git+…`
+ * prepares its clone with another global install, which leaves a symlink to the clone at the install
+ * location, so the package would be written into the clone and deleted with it. This replaces the symlink
+ * with a folder that contains the commands that npm links next.
  */
 const takeLinkBack = () => {
   const installed = `${process.env.npm_config_global_prefix}/lib/node_modules/drover`
@@ -40,7 +40,7 @@ const build = () => {
 
 if (!isClone) build()
 else {
-  // npm calls this twice, and ends before it has deleted a large clone
+  // npm calls this script twice, and exits before it has finished deleting a large clone.
   if (!existsSync(`${root}dist/npm`)) {
     build()
     for (const tools of ['node_modules', 'toolchain/node_modules']) rmSync(root + tools, { recursive: true })

@@ -1,5 +1,5 @@
-// From any Node >= 18 and npm to this repository's own pnpm and Node, then on to the pnpm command given.
-// Plain JavaScript, no dependency: nothing is installed when it starts.
+// Bootstraps the repository's own pnpm and Node from any Node >= 18 with npm, and then runs the given pnpm
+// command. It is plain JavaScript without dependencies, because nothing is installed yet.
 import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -20,8 +20,8 @@ if (process.platform !== 'linux' || !['x64', 'arm64'].includes(process.arch)) {
 const pnpm = `${root}toolchain/node_modules/@pnpm/exe.linux-${process.arch}/pnpm`
 const node = `${root}node_modules/node-linux-${process.arch}/bin/node`
 
-// npm leaves its own Node in npm_node_execpath and friends: scripts would run on that one instead of ours. And
-// what it was asked to do itself (`npm install -g`) is not what the calls below are to do.
+// Drop the calling npm's variables. Otherwise scripts would run on its Node (npm_node_execpath), and the
+// commands below would inherit its options, such as `-g`.
 const ofCaller =
   /^npm_(?:(?:node|exec|life|pack|command)|config_(?:global|location|(?:global_|local_)?prefix|include|omit|force|save|dry_run|ignore_scripts|package_lock_only)$)/i
 const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !ofCaller.test(name)))
@@ -33,7 +33,7 @@ const run = (command, args, cwd) => {
   if (status !== 0) process.exit(status ?? 1)
 }
 
-/** Does the work unless the stamp says that it was done with the very same inputs. */
+/** Runs `work` unless the stamp file shows that it already ran with the same inputs. */
 const unlessDone = (stamp, inputs, work) => {
   const hash = createHash('sha256')
   for (const file of inputs) hash.update(`${file}\0`).update(readFileSync(root + file))
@@ -43,8 +43,8 @@ const unlessDone = (stamp, inputs, work) => {
   writeFileSync(root + stamp, sum)
 }
 
-// `npm install git+…` builds in a clone that it deletes: that gets what the build needs and no more, and nothing
-// of it stays in the home folder.
+// `npm install git+…` builds in a temporary clone. Install only what the build needs there, and leave nothing
+// in the home folder.
 const isForNpm = /\/_cacache\/tmp\/[^/]+\/$/.test(root)
 const forNpm = ['--prod', '--store-dir=node_modules/.store', '--cache-dir=node_modules/.cache/pnpm']
 
@@ -58,10 +58,9 @@ unlessDone('toolchain/node_modules/.stamp', ['toolchain/package.json', 'toolchai
   if (!existsSync(pnpm)) fail(`npm ci did not bring ${pnpm}; try again, or look at the log that npm names`)
 })
 
-// A changed dependency list is installed by hand (`node scripts/run.mjs install`), which also writes the lock
-// file.
+// After changing dependencies, run `node scripts/run.mjs install` manually, which also updates the lock file.
 if (process.argv[2] !== 'install') {
-  // Somebody has typed `npm install` here: that takes away what npm did not bring, and leaves this file.
+  // This file means that `npm install` was run here, which removes the packages that pnpm installed.
   if (existsSync(`${root}node_modules/.package-lock.json`)) {
     for (const name of ['.package-lock.json', '.stamp'])
       rmSync(`${root}node_modules/${name}`, { force: true })
@@ -70,8 +69,8 @@ if (process.argv[2] !== 'install') {
   const inputs = ['pnpm-lock.yaml', 'pnpm-workspace.yaml', ...others, ...manifests]
   unlessDone('node_modules/.stamp', inputs, () => {
     run(pnpm, ['install', '--frozen-lockfile', ...(isForNpm ? forNpm : [])], root)
-    // An optional dependency that failed to download is no error to pnpm, and the Node that started us would
-    // run the rest.
+    // pnpm ignores a failed download of an optional dependency, and everything would then run on the wrong
+    // Node.
     if (!existsSync(node))
       fail(`pnpm install did not bring ${node}; try again, or look at what pnpm said above`)
   })

@@ -1,4 +1,4 @@
-// Says on which k3s the tests and the contract suite run, before they do.
+// Prints which k3s the tests and the contract suite will use.
 import { spawnSync } from 'node:child_process'
 
 const binary = process.env['K3S_BIN'] ?? ''

@@ -1,5 +1,5 @@
-// Installs the Debian packages that lab hosts, verify and packaging need, as root on Debian; says so before.
-// DROVER_SET_UP=no leaves the machine alone.
+// Installs the Debian packages that lab hosts, verify and packaging need, when run as root on Debian. It
+// prints the list first. Set DROVER_SET_UP=no to skip the installation.
 import { spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 

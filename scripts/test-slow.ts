@@ -1,5 +1,5 @@
-// `npm run test:slow`, or some parts of it: `npm run test:slow -- ha backup`. Labs mostly wait, so they run at
-// the same time as the files that only compute.
+// Runs `npm run test:slow`, or selected parts of it: `npm run test:slow -- ha backup`. Lab tests mostly wait,
+// so they run in parallel with the CPU-bound tests.
 import { type Lanes, runLanes } from './test/run-lanes.ts'
 import { SLOW_PARTS, slowFiles } from './test/slow-parts.ts'
 

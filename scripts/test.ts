@@ -1,5 +1,4 @@
-// `npm test`. The labs come after the rest: they use both cores by themselves, and an etcd that is short of CPU
-// loses its leader.
+// Runs `npm test`. Lab tests run last, because they need both cores and a CPU-starved etcd loses its leader.
 import { runLanes } from './test/run-lanes.ts'
 
 const isOk = await runLanes(

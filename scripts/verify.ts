@@ -1,5 +1,5 @@
-// Every check that reads the code without running it, each named and timed. All of them run; exits 1 where
-// one failed. Names given as arguments pick out passes: `npm run verify -- types lint`.
+// Runs and times all static checks, and exits with 1 if any failed. Arguments select individual passes: `npm
+// run verify -- types lint`.
 import { spawnSync } from 'node:child_process'
 import { globSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
@@ -9,7 +9,7 @@ const node = process.execPath
 
 /** Commands by name. The part of a name before the colon selects the whole group. */
 const PASSES: Readonly<Record<string, readonly [string, ...string[]]>> = {
-  // The sources, each against what it may import. Tests are only linted.
+  // Type-checks each package's sources against what it may import. Tests are only linted.
   types: ['tsc', '-b', ...globSync('packages/*/tsconfig.src.json', { cwd: root })],
   format: ['oxfmt', '--check', '.'],
   lint: ['oxlint', '--deny-warnings'],

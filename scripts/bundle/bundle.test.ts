@@ -99,7 +99,7 @@ test('a coordinator bundle parses a large spec in the worker thread that it has 
 test('a coordinator bundle has nothing that only a tool of the workspace brings along', async () => {
   const file = join(folder, 'whole-coordinator.mjs')
   await bundle({ program: 'coordinator', outFile: file, version: '9.8.7' })
-  expect(readFileSync(file, 'utf8').includes('TEAMCITY_VERSION')).toBe(false) // a word of supports-color
+  expect(readFileSync(file, 'utf8').includes('TEAMCITY_VERSION')).toBe(false) // a string from supports-color
 })
 
 test('a CLI bundle runs alone', async () => {

@@ -2,16 +2,15 @@ import { builtinModules } from 'node:module'
 import type { Plugin } from 'esbuild'
 
 /**
- * Modules of Node that the agent imports and does not use at rest: each costs up to 0.5 MB once it is loaded,
- * and HTTP more than one.
+ * Node modules that the agent imports but doesn't use while idle. Each takes up to 0.5 MB once loaded, and
+ * HTTP more than 1 MB.
  */
 const LAZY: readonly string[] = ['fs/promises', 'http', 'https', 'timers/promises', 'zlib']
 
 /**
- * Has the agent take from Node's modules only the names that it uses, where esbuild would make an object with
- * a getter for each export in every file that imports one; the modules of the list above are loaded when a
- * name of theirs is first called or constructed. What a dependency requires from the list is an object of
- * getters.
+ * An esbuild plugin that imports only the used names from Node's modules, instead of creating an object with
+ * a getter per export in every importing file. Modules in LAZY_MODULES are loaded when one of their exports
+ * is first called or constructed. Dependencies that `require` one get an object of getters.
  */
 export const lazyBuiltins: Plugin = {
   name: 'lazy-builtins',

@@ -5,7 +5,9 @@ import { archive } from './archive.ts'
 import type { Packing } from './compress.ts'
 import type { Arch, Runtime } from './runtime.ts'
 
-/** One line of agent-bundles.json: a file that the coordinator serves by its hash. Size in bytes. */
+/**
+ * One entry of agent-bundles.json: an agent archive that the coordinator serves by hash. `size` is in bytes.
+ */
 export interface AgentBundle {
   readonly arch: Arch
   readonly compression: 'xz' | 'gz'
@@ -14,7 +16,7 @@ export interface AgentBundle {
   readonly sha256: string
 }
 
-/** What goes into an agent's archive, whatever its compression. */
+/** The contents of an agent archive, independent of its compression. */
 export interface AgentParts {
   readonly arch: Arch
   readonly version: string
@@ -23,14 +25,14 @@ export interface AgentParts {
   readonly programs: Pick<Programs, 'agent' | 'children'>
   /** The unit file. */
   readonly unit: string
-  /** The installer, kept on the host so that it can take the agent off without the coordinator. */
+  /** The installer, which stays on the host so that it can uninstall the agent without the coordinator. */
   readonly installer: string
   readonly cache: string
 }
 
 /**
- * How the archives are packed: for a release at their best, for npm while somebody waits (2 % larger, a fifth
- * of the time), for tests and the demo at once.
+ * Releases use the best compression. `npm` is for a user who is waiting (2 % larger, in a fifth of the time),
+ * and `fast` is for tests and the demo.
  */
 export const AGENT_PACKINGS = {
   xz: { compression: 'xz', amd64: 'xz-x86', arm64: 'xz', text: 'xz' },
@@ -42,7 +44,7 @@ export const AGENT_PACKINGS = {
   { compression: 'xz' | 'gz'; amd64: Packing; arm64: Packing; text: Packing }
 >
 
-/** The archive that an agent is installed from, with its line for agent-bundles.json. */
+/** Builds the archive that an agent is installed from, and its entry for agent-bundles.json. */
 export const agentArchive = async (
   parts: AgentParts,
   how: keyof typeof AGENT_PACKINGS,

@@ -1,14 +1,14 @@
 import { compress, type Packing } from './compress.ts'
 import { TAR_END, tarEntry, type TarEntry } from './tar.ts'
 
-/** An entry and how it is packed. */
+/** A tar entry and its compression method. */
 export interface PackedEntry extends TarEntry {
   readonly packing: Packing
 }
 
 /**
- * A compressed tar of the entries, each packed on its own and put one after the other: what is large and
- * seldom changes comes from the cache, and equal inputs make equal bytes.
+ * Builds a compressed tar by compressing each entry separately and concatenating the results. Large entries
+ * that rarely change can then come from the cache, and equal inputs give identical bytes.
  */
 export const archive = async (entries: readonly PackedEntry[], cache: string): Promise<Uint8Array> => {
   const pieces: Uint8Array[] = []

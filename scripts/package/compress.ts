@@ -7,25 +7,19 @@ import { gzip } from 'node:zlib'
 
 const gzipped = promisify(gzip)
 
-/**
- * How a piece of an archive is packed: gzip by level (0 stores it), xz at its best, xz with the filter for
- * x86 code.
- */
+/** A gzip level (0 stores without compression), xz at its best, or xz with the filter for x86 code. */
 export type Packing = 'gzip-0' | 'gzip-1' | 'gzip-6' | 'gzip-9' | 'xz' | 'xz-x86'
 
 const WORTH_KEEPING = 8_000_000
 
-// There is an xz filter for arm64 too, but xz before 5.4 (Debian 11, Ubuntu 22.04) cannot read it; x86's is
-// as old as the format.
+// xz also has an arm64 filter, but versions before 5.4 (Debian 11, Ubuntu 22.04) can't read it. The x86
+// filter is as old as the format.
 const XZ: Readonly<Record<'xz' | 'xz-x86', readonly string[]>> = {
   xz: ['--lzma2=preset=9e'],
   'xz-x86': ['--x86', '--lzma2=preset=9e'],
 }
 
-/**
- * Packs bytes; large ones are taken from the cache folder where they were packed so before (xz of Node takes
- * 80 s).
- */
+/** Compresses bytes. Large inputs are cached, because compressing Node with xz takes 80 s. */
 export const compress = async (bytes: Uint8Array, packing: Packing, cache: string): Promise<Uint8Array> => {
   if (bytes.byteLength < WORTH_KEEPING || packing === 'gzip-0') return pack(bytes, packing)
   const file = join(cache, `${createHash('sha256').update(bytes).digest('hex')}.${packing}`)
@@ -40,8 +34,8 @@ export const compress = async (bytes: Uint8Array, packing: Packing, cache: strin
 const pack = async (bytes: Uint8Array, packing: Packing): Promise<Uint8Array> => {
   if (packing === 'xz' || packing === 'xz-x86')
     return piped(['xz', '--compress', '--stdout', '--threads=1', ...XZ[packing]], bytes)
-  // at its best the gzip program packs Node 3 % smaller than the zlib inside Node; else the latter needs
-  // nothing installed
+  // At level 9, the gzip program compresses Node 3 % better than Node's zlib. Other levels use zlib, which
+  // needs nothing installed.
   if (packing === 'gzip-9') return piped(['gzip', '-9', '--no-name'], bytes)
   return gzipped(bytes, { level: Number(packing.at(-1)) })
 }
@@ -53,7 +47,7 @@ const piped = async (
   const child = spawn(command, args, { stdio: ['pipe', 'pipe', 'inherit'] })
   const chunks: Buffer[] = []
   child.stdout.on('data', (chunk: Buffer) => chunks.push(chunk))
-  child.stdin.on('error', () => undefined) // it ended early: its exit code tells
+  child.stdin.on('error', () => undefined) // an early exit is reported by the exit code
   child.stdin.end(bytes)
   const code = await new Promise<number | null>((resolve, reject) => {
     child.on('error', (cause) =>

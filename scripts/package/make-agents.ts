@@ -3,7 +3,6 @@ import type { Programs } from '../bundle/bundle.ts'
 import { AGENT_PACKINGS, agentArchive, type AgentBundle } from './agent-archive.ts'
 import { runtimeFor, type Arch, type Places } from './runtime.ts'
 
-/** What the agents' archives are made of. */
 export interface AgentsOptions {
   readonly places: Places
   readonly version: string
@@ -12,10 +11,9 @@ export interface AgentsOptions {
   readonly say: (line: string) => void
 }
 
-/** Bytes that an agent's archive may have. */
 export const LIMITS = { xz: 30_000_000, gz: 42_000_000 }
 
-/** An archive of the agent for each architecture, packed in each of these ways. */
+/** Builds an agent archive for each architecture and compression preset. */
 export const makeAgents = async (
   { places, version, arches, programs, say }: AgentsOptions,
   ways: readonly (keyof typeof AGENT_PACKINGS)[],
@@ -42,5 +40,4 @@ export const makeAgents = async (
   return agents
 }
 
-/** A size for people. */
 export const megabytes = (size: number): string => `${(size / 1e6).toFixed(1)} MB`

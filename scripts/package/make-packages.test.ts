@@ -77,7 +77,7 @@ describe('packages for this machine', () => {
   })
 })
 
-// An emulated processor runs the real arm64 binary; that says nothing about real hardware.
+// The real arm64 binary runs under emulation, which proves nothing about real hardware.
 describe.skipIf(runnerFor('arm64') === undefined)('packages for arm64', () => {
   test('hold an ELF file for AArch64 that starts under emulation', async () => {
     const said: string[] = []

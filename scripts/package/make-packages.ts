@@ -7,30 +7,34 @@ import { proveArchive } from './prove-archive.ts'
 import { layRelease, packRelease } from './release-folder.ts'
 import { runtimeFor, type Arch, type Places } from './runtime.ts'
 
-/** What to package. */
 export interface PackageOptions {
   readonly places: Places
-  /** Folder for everything that is made. */
+  /** The output folder. */
   readonly out: string
   readonly version: string
   readonly arches: readonly Arch[]
-  /** Packed quickly with gzip only, for tests and the demo; else at its best, with gzip and xz. */
+  /**
+   * If true, uses only fast gzip, for tests and the demo. Otherwise uses the best gzip and xz compression.
+   */
   readonly fast: boolean
   readonly programs: Programs
   readonly say: (line: string) => void
 }
 
-/** What was made: paths, and the agents' archives that are over their size. */
+/** The paths of the built packages. `over` lists the agent archives that exceed their size limit. */
 export interface Packages {
   readonly agents: readonly AgentBundle[]
-  /** Archive of coordinator and CLI, by architecture. */
+  /** The archive with the coordinator and CLI, by architecture. */
   readonly archives: ReadonlyMap<Arch, string>
-  /** The same, laid out. */
+  /** The unpacked release folder, by architecture. */
   readonly folders: ReadonlyMap<Arch, string>
   readonly over: readonly string[]
 }
 
-/** Packs the agents for all architectures and, with all of them inside, the coordinator and the CLI for each. */
+/**
+ * Builds the agent archives for all architectures, and then one coordinator and CLI package per architecture
+ * that contains all of them.
+ */
 export const makePackages = async (options: PackageOptions): Promise<Packages> => {
   mkdirSync(options.out, { recursive: true })
   const agents = await makeAgents(options, options.fast ? ['fast'] : ['xz', 'gz'])

@@ -14,7 +14,7 @@ afterAll(() => rmSync(folder, { recursive: true }))
 type Manifest = { readonly version: string; readonly scripts: Readonly<Record<string, string>> }
 const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as Manifest
 
-/** As in a shell of a user's: of the environment only where programs are. */
+/** Runs a command as a user's shell would, inheriting only PATH from the environment. */
 const run = (command: string, args: readonly string[], env: Readonly<Record<string, string>> = {}): string =>
   execFileSync(command, args, {
     cwd: folder,

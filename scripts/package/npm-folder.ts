@@ -6,10 +6,10 @@ import { makeAgents } from './make-agents.ts'
 import { layRelease } from './release-folder.ts'
 import { lockedNode, type Arch, type Places } from './runtime.ts'
 
-/** What `dist/npm` is made of, and for which machines. */
+/** The inputs and target architectures of `dist/npm`. */
 export interface NpmFolderOptions {
   readonly places: Places
-  /** Folder for the programs; what npm packs is `npm` in it. */
+  /** The output folder for the programs. npm packs its `npm` subfolder. */
   readonly out: string
   readonly version: string
   readonly arches: readonly Arch[]
@@ -18,9 +18,8 @@ export interface NpmFolderOptions {
 }
 
 /**
- * Lays out what npm packs beside `deploy/npm`: coordinator and CLI as a release has them, SQLite and the
- * agents for every architecture. There is no Node but in the agents' archives: the commands unpack it from
- * there.
+ * Writes the files that npm packs along with `deploy/npm`: the coordinator, the CLI, and SQLite and the agent
+ * for every architecture. Node is included only inside the agent archives, from which the commands unpack it.
  */
 export const makeNpmFolder = async (options: NpmFolderOptions): Promise<void> => {
   const { places, out, version, arches, packing } = options

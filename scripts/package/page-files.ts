@@ -17,7 +17,10 @@ const CALLS = Object.entries(ROUTES)
   .filter(([name]) => isForPage(name) || name === 'session.begin')
   .map(([name, { method, path, right }]) => [name, { method, path, right }] as const)
 
-/** They would take the page past its 60 kB. For these it shows the text that comes with the answer. */
+/**
+ * These messages would push the page over its 60 kB budget. For them, the page shows the text from the API
+ * response.
+ */
 const NOT_SHOWN = {
   ...ADOPTION_SENTENCES,
   ...BACKUP_SENTENCES,
@@ -36,7 +39,7 @@ const shownSentences: Plugin = {
   },
 }
 
-/** The files of the web page, by name: the document, and what it loads, each with its hash in its name. */
+/** Builds the web page's files by name: index.html, and its assets with content hashes in their names. */
 export const pageFiles = async (): Promise<ReadonlyMap<string, Uint8Array>> => {
   const { outputFiles } = await build({
     plugins: [shownSentences],
@@ -45,7 +48,7 @@ export const pageFiles = async (): Promise<ReadonlyMap<string, Uint8Array>> => {
     entryNames: '[name]',
     outdir: 'page',
     define: { PAGE_CALLS: JSON.stringify(Object.fromEntries(CALLS)) },
-    // Has Chromium compile it while it loads, beside the main thread.
+    // Makes Chromium compile the script off the main thread while it loads.
     banner: { js: '//# allFunctionsCalledOnLoad' },
     write: false,
     bundle: true,
@@ -71,7 +74,7 @@ export const pageFiles = async (): Promise<ReadonlyMap<string, Uint8Array>> => {
   ])
 }
 
-/** Puts them where a coordinator with this folder of assets finds them. */
+/** Writes the web page's files into a coordinator's assets folder. */
 export const layPage = async (assets: string): Promise<void> => {
   mkdirSync(join(assets, 'page'), { recursive: true })
   for (const [name, bytes] of await pageFiles()) writeFileSync(join(assets, 'page', name), bytes)

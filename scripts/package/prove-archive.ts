@@ -5,8 +5,8 @@ import { join } from 'node:path'
 import { ARCHES, elfMachine, ownArch, type Arch } from './runtime.ts'
 
 /**
- * qemu's user emulation for arm64 with Debian's cross libraries; an empty list on the architecture itself,
- * undefined where it is not there.
+ * Returns the command prefix for running another architecture's binaries with qemu and Debian's cross
+ * libraries. It is empty for the native architecture, and undefined if qemu or the libraries are missing.
  */
 export const runnerFor = (arch: Arch): readonly string[] | undefined => {
   if (arch === ownArch()) return []
@@ -17,9 +17,9 @@ export const runnerFor = (arch: Arch): readonly string[] | undefined => {
 }
 
 /**
- * Unpacks an agent's archive as the installer does and starts what is in it; the line says what was proved.
- * Throws where the Node inside is of another machine or does not start. Emulated, it proves that the binary
- * loads and runs JavaScript, not that it does so on real hardware.
+ * Unpacks an agent archive like the installer does, starts its programs, and returns a line that describes
+ * what was verified. Throws if the bundled Node is for another architecture or doesn't start. Under
+ * emulation, this says nothing about real hardware.
  */
 export const proveArchive = (archive: string, arch: Arch): string => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-prove-'))

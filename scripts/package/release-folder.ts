@@ -6,13 +6,13 @@ import type { Packing } from './compress.ts'
 import type { AgentBundle } from './agent-archive.ts'
 import { ARCHES, type Arch, type Runtime } from './runtime.ts'
 
-/** What a coordinator's release folder is made of. */
+/** The contents of a coordinator's release folder. */
 export interface ReleaseParts {
   readonly root: string
-  /** The machines that it is for; SQLite comes for each. */
+  /** The target architectures. A SQLite binding is included for each. */
   readonly arches: readonly Arch[]
   readonly version: string
-  /** The Node that it brings; null where npm brings it as a package of its own. */
+  /** The bundled Node runtime, or null for the npm package, which provides Node separately. */
   readonly runtime: Runtime | null
   /** The bundled coordinator.mjs. */
   readonly coordinator: string
@@ -24,8 +24,7 @@ export interface ReleaseParts {
 const EXECUTABLES = new Set(['node', 'install-coordinator.sh'])
 
 /**
- * Lays out the folder that the coordinator and the CLI run from (and are installed from); what was there is
- * replaced.
+ * Writes the folder that the coordinator and CLI run and are installed from, replacing any existing contents.
  */
 export const layRelease = async (folder: string, parts: ReleaseParts): Promise<void> => {
   const { root, arches, version, runtime, agents } = parts
@@ -72,8 +71,8 @@ export const layRelease = async (folder: string, parts: ReleaseParts): Promise<v
 }
 
 /**
- * The release folder as one .tar.gz with a folder of its own name on top; `level` is gzip's for all but what
- * is packed already.
+ * Packs the release folder as a .tar.gz with one top-level folder. `level` is the gzip level for files that
+ * aren't already compressed.
  */
 export const packRelease = async (
   folder: string,

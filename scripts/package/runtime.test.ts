@@ -62,7 +62,7 @@ describe('runtimeFor', () => {
     binary.writeUInt16LE(8, 18) // MIPS
     writeFileSync(join(modules, 'node'), binary)
     writeFileSync(join(modules, '../LICENSE'), '')
-    // either strip does not know the machine, or the check after it refuses
+    // Either strip rejects the unknown architecture, or the ELF check after it does.
     expect(() => runtimeFor(ownArch(), { root: fake, cache: join(folder, 'cache') })).toThrow(
       /strip|machine 8/,
     )

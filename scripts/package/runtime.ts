@@ -6,10 +6,7 @@ import { join } from 'node:path'
 /** Architectures by the names that Debian and k3s use. */
 export type Arch = 'amd64' | 'arm64'
 
-/**
- * What the architecture is called elsewhere: npm's and Node's name, the GNU tools' name, the machine number
- * of an ELF file.
- */
+/** Each architecture's npm and Node name, GNU triplet, and ELF machine number. */
 export const ARCHES: Readonly<
   Record<Arch, { readonly node: 'x64' | 'arm64'; readonly gnu: string; readonly elf: number }>
 > = {
@@ -20,10 +17,7 @@ export const ARCHES: Readonly<
 /** The architecture of this machine. */
 export const ownArch = (): Arch => (process.arch === 'arm64' ? 'arm64' : 'amd64')
 
-/**
- * Where things are taken from and kept: the repository's root and a cache folder that may be deleted at any
- * time.
- */
+/** The repository root, and a cache folder that may be deleted at any time. */
 export interface Places {
   readonly root: string
   readonly cache: string
@@ -36,8 +30,8 @@ export interface Runtime {
 }
 
 /**
- * Node for an architecture, from the installed package or fetched and checked against the lock file,
- * stripped, cached.
+ * Returns a stripped, cached Node binary for an architecture. It comes from the installed package, or is
+ * downloaded and verified against the lock file.
  */
 export const runtimeFor = (arch: Arch, places: Places): Runtime => {
   const { version, integrity } = lockedNode(readFileSync(join(places.root, 'pnpm-lock.yaml'), 'utf8'), arch)
@@ -76,7 +70,7 @@ const publish = (work: string, folder: string): void => {
   }
 }
 
-/** Version and integrity of a Node package as the lock file has them; throws where it has none. */
+/** Reads the version and integrity hash of a Node package from the lock file. Throws if it isn't listed. */
 export const lockedNode = (
   lock: string,
   arch: Arch,
@@ -91,8 +85,8 @@ export const lockedNode = (
 }
 
 /**
- * The machine number in an ELF header (62 is x86-64, 183 is AArch64); undefined where the bytes are no 64-bit
- * little-endian ELF.
+ * Returns the machine number of an ELF header (62 is x86-64, 183 is AArch64), or undefined unless the bytes
+ * are a 64-bit little-endian ELF file.
  */
 export const elfMachine = (bytes: Uint8Array): number | undefined => {
   const head = Buffer.from(bytes.subarray(0, 20))
@@ -108,11 +102,11 @@ interface Wanted {
   readonly work: string
 }
 
-// pnpm installs only the package of its own architecture, so the other one is packed by npm and held against
-// the lock file.
+// pnpm installs Node only for the native architecture, so the other one is downloaded with `npm pack` and
+// verified against the lock file.
 const fetched = ({ arch, version, integrity, work }: Wanted): string => {
   const name = `node-linux-${ARCHES[arch].node}`
-  // npm runs on our Node here, which by itself knows none of the authorities that were added to the machine.
+  // npm runs on the repository's Node here, which by default doesn't trust CAs added to the system.
   const env = { NODE_EXTRA_CA_CERTS: '/etc/ssl/certs/ca-certificates.crt', ...process.env }
   execFileSync(
     'npm',
@@ -128,7 +122,8 @@ const fetched = ({ arch, version, integrity, work }: Wanted): string => {
   return join(work, 'package')
 }
 
-// binutils of the host only know their own format; without any the binary stays whole, 18 MB larger.
+// The native binutils handle only their own architecture. Without a matching `strip`, the binary stays 18 MB
+// larger.
 const stripFor = (arch: Arch): string | undefined => {
   const names = arch === ownArch() ? ['strip', `${ARCHES[arch].gnu}-strip`] : [`${ARCHES[arch].gnu}-strip`]
   return names.find((name) =>

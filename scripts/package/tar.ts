@@ -1,6 +1,9 @@
 const BLOCK = 512
 
-/** One file of an archive; `mode` in the octal sense, `path` at most 100 bytes, a folder's path ends in `/`. */
+/**
+ * One file in a tar archive. `mode` holds the Unix permissions, `path` is at most 100 bytes, and a folder's
+ * path ends in `/`.
+ */
 export interface TarEntry {
   readonly path: string
   readonly mode: number
@@ -11,9 +14,9 @@ export interface TarEntry {
 export const TAR_END = new Uint8Array(2 * BLOCK)
 
 /**
- * One entry in the ustar format (POSIX 1003.1-1988) in two pieces: the header, and the content with its
- * padding. Owner 0:0 and time 0, so that equal files make equal bytes; pieces can be compressed apart and put
- * one after the other, which both gzip and xz read as one.
+ * Encodes a ustar entry (POSIX 1003.1-1988) as a header and a padded body. The owner is 0:0 and the time is
+ * 0, so the output is reproducible. The pieces can be compressed separately and concatenated, because gzip
+ * and xz both read that as one stream.
  */
 export const tarEntry = ({
   path,

@@ -1,7 +1,7 @@
 import type { FileShape } from './measure-file.ts'
 import { mutualFolders } from './mutual-folders.ts'
 
-/** One measure against its budget; `where` lists the worst places, `file:line`. */
+/** One measurement compared with its budget. `where` lists the offending locations as `file:line`. */
 export interface Verdict {
   readonly measure: string
   readonly found: number
@@ -10,7 +10,9 @@ export interface Verdict {
   readonly where: readonly string[]
 }
 
-/** The files by their role: budgets of size hold for the product's sources, the caps for everything. */
+/**
+ * The measured files, by role. Size budgets apply only to product sources, and hard caps apply to all files.
+ */
 export interface Shapes {
   readonly sources: readonly FileShape[]
   readonly support: readonly FileShape[]
@@ -19,13 +21,13 @@ export interface Shapes {
   readonly scenarios: ReadonlyMap<string, number>
 }
 
-/** The value below which the given share of the values lies (nearest rank); 0 for no values. */
+/** Returns the nearest-rank quantile of the values, or 0 if there are none. */
 export const quantile = (values: readonly number[], share: number): number => {
   const sorted = [...values].sort((a, b) => a - b)
   return sorted[Math.max(0, Math.ceil(sorted.length * share) - 1)] ?? 0
 }
 
-/** Judges the shape budgets: sizes, imports, comments and the constructs that are not used here. */
+/** Checks the budgets for sizes, imports, comments and banned constructs. */
 export const judgeShape = (shapes: Shapes): readonly Verdict[] => {
   const code = [...shapes.sources, ...shapes.support]
   const all = [...code, ...shapes.tests]
@@ -74,7 +76,7 @@ const judgeSizes = (shapes: Shapes, code: readonly FileShape[]): readonly Verdic
   ]
 }
 
-/** Each is read from one end to the other: its folders import in one direction. */
+/** The subfolders of each of these must import each other in one direction only. */
 const ROOMS = [
   'packages/protocol/src',
   'packages/agent/src',

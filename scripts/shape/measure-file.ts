@@ -1,6 +1,6 @@
 import { parseSync, Visitor } from 'oxc-parser'
 
-/** What the budgets ask of one TypeScript file; line numbers are 1-based. */
+/** The measurements of one TypeScript file that the budgets apply to. Line numbers are 1-based. */
 export interface FileShape {
   readonly path: string
   readonly lines: number
@@ -11,7 +11,7 @@ export interface FileShape {
   readonly localImports: readonly string[]
   /** Interfaces and object types named …Options, with their number of fields. */
   readonly options: readonly { readonly name: string; readonly line: number; readonly fields: number }[]
-  /** Constructs that the language lets pass and we do not, which no lint comment can silence here. */
+  /** Constructs that TypeScript allows but this project bans. No lint comment can suppress these. */
   readonly banned: readonly { readonly what: string; readonly line: number }[]
 }
 
@@ -20,7 +20,7 @@ interface Span {
   readonly end: number
 }
 
-/** Reads one file's shape from its syntax tree; throws where the text is no TypeScript. */
+/** Measures a file from its syntax tree. Throws if the text is not valid TypeScript. */
 export const measureFile = (path: string, text: string): FileShape => {
   const { program, comments, errors } = parseSync(path, text)
   if (errors.length > 0) throw new Error(`${path}: ${errors[0]?.message ?? 'cannot be parsed'}`)

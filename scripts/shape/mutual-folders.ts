@@ -3,13 +3,16 @@ import type { FileShape } from './measure-file.ts'
 
 type Imports = Pick<FileShape, 'path' | 'localImports'>
 
-/** The folder of a file directly below `root`; null where the file lies elsewhere, or in `root` itself. */
+/**
+ * Returns the direct subfolder of `root` that contains a file, or null if the file is outside `root` or
+ * directly in it.
+ */
 const folderIn = (root: string, path: string): string | null => {
   const [folder, ...rest] = path.startsWith(`${root}/`) ? path.slice(root.length + 1).split('/') : []
   return folder === undefined || rest.length === 0 ? null : folder
 }
 
-/** The folders below `root` that import each other, as `a and b`: a reader cannot take one after the other. */
+/** Lists the pairs of subfolders of `root` that import each other, as `a and b`. */
 export const mutualFolders = (root: string, files: readonly Imports[]): readonly string[] => {
   const arrows = new Set<string>()
   for (const { path, localImports } of files) {

@@ -1,6 +1,6 @@
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
 
-/** The files that take longest, longest first. One of them that started last would leave the other cores idle. */
+/** The slowest test files, slowest first. Starting one of them last would leave the other cores idle. */
 export const LONGEST = [
   'test/kit/sim/every-place.slow.test.ts',
   'test/kit/sim/seeds.slow.test.ts',

@@ -2,13 +2,13 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'
 
-/** Commands by the name that marks their output. */
+/** Commands to run in parallel, keyed by the name that prefixes their output. */
 export type Lanes = Readonly<Record<string, readonly [string, ...string[]]>>
 
 type Print = (line: string) => void
 type Result = { readonly isOk: boolean; readonly summary: string; readonly counts: readonly number[] }
 
-/** As `ClosingLine` prints it. */
+/** Matches the last line that `TotalsReporter` prints. */
 const COUNTS = /^(\d+) passed, (\d+) failed, (\d+) skipped$/
 
 const runLane = async (name: string, [command, ...args]: Lanes[string], print: Print): Promise<Result> => {
@@ -27,8 +27,8 @@ const runLane = async (name: string, [command, ...args]: Lanes[string], print: P
 }
 
 /**
- * Runs one stage after the other, and the lanes of a stage at the same time. All run to their end, and then
- * the totals are printed. True if all have passed.
+ * Runs the stages in sequence and each stage's lanes in parallel, then prints the totals. A failure doesn't
+ * stop the other lanes. Returns true if all passed.
  */
 export const runLanes = async (stages: readonly Lanes[], print: Print): Promise<boolean> => {
   const results: Result[] = []

@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 
-/** The parts of the slow lane. Each is a list of glob patterns, without the suffix `.slow.test.ts`. */
+/** The named groups of slow tests. Each is a list of glob patterns, without the suffix `.slow.test.ts`. */
 export const SLOW_PARTS: Readonly<Record<string, readonly string[]>> = {
   simulation: ['test/kit/sim/*'],
   crash: ['packages/**/crash', 'test/contracts/step/*'],

@@ -1,8 +1,8 @@
 const EVERY_MS = 10_000
 
 /**
- * Keeps the title to the sentence, and has screen readers say a changed one, now and then. Gives a function
- * to call when the screen changes: the focus then goes to its sentence.
+ * Keeps the document title in sync with the headline, and announces headline changes to screen readers at a
+ * limited rate. Returns a function to call on navigation, which moves the focus to the new headline.
  */
 export const announceSentence = (root: Element, voice: Element): (() => void) => {
   const seen = { sentence: '', isNewScreen: false, timer: 0, at: -EVERY_MS }

@@ -10,7 +10,7 @@ import { SignIn } from './screens/sign-in.tsx'
 
 type Props = { readonly store: Store; readonly connection: Connection; readonly go: Page['go'] }
 
-/** Draws again at each change, and each second for the ages. */
+/** Re-renders on every store change, and once a second so that displayed ages stay current. */
 const useStore = (store: Store): State => {
   const [, setCount] = useState(0)
   useLayoutEffect(() => {
@@ -21,7 +21,7 @@ const useStore = (store: Store): State => {
   return store.get()
 }
 
-/** The page itself says when it is of another version than the coordinator. */
+/** Offers a reload when the coordinator's version changes while the page is open. */
 const Updated = ({ version }: { readonly version: string }) =>
   useRef(version).current !== version && (
     <section>
@@ -47,7 +47,7 @@ const Outside = ({ session, linkFault = '', retryAt }: State) => (
   </>
 )
 
-/** The whole page. */
+/** The root component of the web page. */
 export const App = ({ store, connection, go }: Props) => {
   const state = useStore(store)
   const { session, live, url, retryAt, heard } = state

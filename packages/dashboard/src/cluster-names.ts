@@ -1,15 +1,14 @@
-/** The cluster that a spec names. */
 export const clusterNameIn = (spec: string): string =>
   /^cluster:\s*["']?([\w-]+)/m.exec(spec)?.[1] ?? 'unnamed'
 
-/** The first of `home`, `home-2`, `home-3` and so on that no cluster has. */
+/** Returns the first of `home`, `home-2`, `home-3`, … that is not taken. */
 export const unusedName = (taken: readonly string[]): string => {
   let name = 'home'
   for (let number = 2; taken.includes(name); number += 1) name = `home-${String(number)}`
   return name
 }
 
-/** Why a new cluster can't have this name; false where it can. */
+/** Returns an error message if the cluster name is taken, otherwise false. */
 export const nameConflict = (name: string, taken: readonly string[] = []): string | false =>
   taken.includes(name) &&
   `Cluster ${name} exists already. Choose another name, such as ${unusedName(taken)}. To change ${name}, open its Spec tab.`

@@ -1,7 +1,7 @@
 import type { LiveHost } from '@drover/protocol'
 import { span } from '@drover/protocol/say'
 
-/** Hosts that differ from the others in one way; `key` names that in an address. */
+/** A group of hosts that differ from the majority in one respect. `key` identifies the group in URLs. */
 export type Difference = {
   readonly key: string
   readonly what: string
@@ -9,7 +9,9 @@ export type Difference = {
   readonly hosts: readonly LiveHost[]
 }
 
-/** What most hosts are like, how many are, and how the rest differs, the most serious first. */
+/**
+ * The most common host configuration, how many hosts have it, and how the others differ (most serious first).
+ */
 export type Differences = {
   readonly usual: readonly string[]
   readonly alike: number
@@ -61,7 +63,6 @@ const ofTheirOwn = (hosts: readonly LiveHost[], now: number): readonly Differenc
   ]
 }
 
-/** See {@link Differences}. */
 export const differences = (hosts: readonly LiveHost[], now: number): Differences => {
   const fields = FIELDS.map(([field, word, means]) =>
     grouped(hosts, field).map(([value, some]) => ({

@@ -1,26 +1,26 @@
 import type { RunShown } from '@drover/protocol'
 import { isUnsuccessful, byName, render } from '@drover/protocol/say'
 
-/** A step on a lane, from and to a moment. */
+/** One step or wait on a host's timeline. */
 export type Bar = {
   readonly id: string
   readonly text: string
-  /** What stands on it, in parts: it shows as many as fit. */
+  /** The label, split into segments. The bar shows as many segments as fit. */
   readonly label: readonly string[]
   readonly from: number
   readonly to: number
   readonly is: 'now' | 'done' | 'failed' | 'wait'
 }
 
-/** What one host did in a run. */
+/** One host's steps during a run. */
 export type Lane = { readonly host: string; readonly bars: readonly Bar[] }
 
-/** So many lanes are drawn: the hosts that are at work, then those that had most to do. */
+/** Busy hosts get a lane first, then the hosts that ran the most steps. */
 const MOST = 12
 
 const busyness = ({ bars }: Lane): number => bars.length + (bars.some(({ is }) => is !== 'done') ? 1_000 : 0)
 
-/** Only what is waited for now is known. */
+/** Appends the host's current wait to its lane. Past waits are not recorded. */
 const withWait = (lane: Lane, waits: RunShown['waits'], now: number): Lane => {
   const [wait, last] = [waits.find(({ on }) => on.includes(lane.host)), lane.bars.at(-1)]
   if (wait === undefined || last === undefined || last.is === 'now') return lane
@@ -29,7 +29,7 @@ const withWait = (lane: Lane, waits: RunShown['waits'], now: number): Lane => {
   return { ...lane, bars: [...lane.bars, { id: wait.key, text, label: [text], from, to: now, is: 'wait' }] }
 }
 
-/** The hosts of a run by the clock, up to a moment. */
+/** Builds the per-host timeline of a run, up to `now`. */
 export const lanes = ({ orders, waits }: Pick<RunShown, 'orders' | 'waits'>, now: number): readonly Lane[] =>
   [...Map.groupBy(orders, ({ host }) => host)]
     .map(([host, own]) => ({

@@ -1,4 +1,4 @@
-// Starts the page. The secret of a link leaves the address bar before anything else happens.
+// Entry point of the web page. The sign-in secret is removed from the address bar before anything else runs.
 import { render } from 'preact'
 import { announceSentence } from './announce.ts'
 import { App } from './app.tsx'
@@ -35,7 +35,8 @@ addEventListener('click', (event) => {
   go(path)
 })
 
-// Not from here: with its tools open, Chromium parses the whole script again to say where a request came from.
+// Deferred to a microtask because, with DevTools open, Chromium re-parses the whole script to find the origin
+// of a request made at top level.
 queueMicrotask(() => {
   const connection = connect(store, link, (url) => {
     history.replaceState(null, '', url)

@@ -1,7 +1,7 @@
 import type { PortsShown, Ruleset } from '@drover/protocol'
 import { admits, holds, listed, parseCidr } from '@drover/protocol/say'
 
-/** Whom ports are open to, in words. */
+/** Display names for the sources that a port can be open to. */
 export const WHO = {
   anyone: 'anyone',
   admins: 'your networks',
@@ -10,8 +10,8 @@ export const WHO = {
 } as const
 
 /**
- * Whether an address reaches a port (`6443`, `8472/udp`) by these rules, and why; null while either is
- * unfinished.
+ * Returns whether the ruleset lets an address reach a port (`6443`, `8472/udp`), with an explanation. Returns
+ * null while either input is incomplete.
  */
 export const reach = (ruleset: Ruleset, from: string, typed: string): readonly [boolean, string] | null => {
   const [, digits, kind] = /^(\d{1,5})(?:\/(tcp|udp))?$/.exec(typed) ?? []
@@ -47,11 +47,11 @@ const inNetwork = ({ admins }: Ruleset, address: string, as: keyof typeof WHO): 
 
 type Opening = PortsShown['openings'][number]
 
-/** `80, 443` or `8472/udp` */
+/** Formats ports as `80, 443` or `8472/udp`. */
 export const portsOf = ({ ports, proto }: Opening): string =>
   ports.map((port) => `${String(port)}${proto === 'udp' ? '/udp' : ''}`).join(', ')
 
-/** What strangers reach. */
+/** Describes in one sentence which ports of the cluster are open to anyone. */
 export const portsSentence = ({ cluster, closed, openings }: PortsShown): string => {
   if (!closed) return `Every port in ${cluster} is open to anyone who can reach it.`
   const places = Map.groupBy(

@@ -1,4 +1,4 @@
-/** Which screen an address is, and what it names. */
+/** A parsed page URL: the screen and its parameters. */
 export type Place = {
   readonly screen: keyof typeof PATHS | 'unknown'
   readonly cluster: string
@@ -21,7 +21,6 @@ const PATHS = {
   'sign-in': /^\/sign-in$/,
 } as const
 
-/** Reads a path with its query. */
 export const routeOf = (url: string): Place => {
   const [path = '', search = ''] = url.split('?')
   const query = new URLSearchParams(search)
@@ -33,7 +32,7 @@ export const routeOf = (url: string): Place => {
   return { screen: 'unknown', cluster: '', name: '', query }
 }
 
-/** The same address with one part of its query changed, or without it. */
+/** Returns the URL with one query parameter set, or removed if `value` is null. */
 export const withQuery = (url: string, key: string, value: string | null): string => {
   const [path = ''] = url.split('?')
   const { query } = routeOf(url)

@@ -13,7 +13,7 @@ import {
 const two = (number: number): string => String(number).padStart(2, '0')
 const MONTHS = 'JanFebMarAprMayJunJulAugSepOctNovDec'
 
-/** `07:04` or `07:04:12`, in the viewer's time zone. */
+/** Formats a time as `07:04` or `07:04:12` in the viewer's time zone. */
 export const timeOfDay = (at: number, hasSeconds = false): string => {
   const date = new Date(at)
   return [date.getHours(), date.getMinutes(), ...(hasSeconds ? [date.getSeconds()] : [])].map(two).join(':')
@@ -25,29 +25,28 @@ const dateOf = (at: number, now: number): string => {
   return `${String(date.getDate())} ${MONTHS.substring(date.getMonth() * 3, date.getMonth() * 3 + 3)}${year}`
 }
 
-/** `Today`, `Yesterday` or `2 Dec`. */
+/** Formats a date as `Today`, `Yesterday` or `2 Dec`. */
 export const dayOf = (at: number, now: number): string => {
   const [date, yesterday] = [dateOf(at, now), new Date(now).setDate(new Date(now).getDate() - 1)]
   if (date === dateOf(now, now)) return 'Today'
   return date === dateOf(yesterday, now) ? 'Yesterday' : date
 }
 
-/** `07:04`, with its day unless that is today. */
+/** Formats a time as `07:04`, prefixed with the date unless it is today. */
 export const moment = (at: number, now: number, hasSeconds = false): string =>
   `${dayOf(at, now) === 'Today' ? '' : `${dateOf(at, now)}, `}${timeOfDay(at, hasSeconds)}`
 
-/** Megabytes as people say them. */
+/** Formats a size as rounded MB or GB. */
 export const size = (mb: number): string =>
   mb < 1_000 ? `${String(Math.round(mb))} MB` : `${String(Math.round(mb / 1_024))} GB`
 
-/** `4 CPUs, 8 GB` */
+/** Formats a host's hardware as `4 CPUs, 8 GB`. */
 export const hardwareOf = ({ cpus, memoryMb }: LiveHost): string =>
   cpus === 0 ? 'being inspected' : `${count(cpus, 'CPU')}, ${size(memoryMb)}`
 
-/** A phrase with a capital. */
 export const capital = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1)
 
-/** How a host is, in a few words; no mark: there is nothing to tell. */
+/** A host's status icon and short status text. The icon is null when there is nothing to report. */
 export type Status = readonly [Mark | null, string]
 
 const awayStatus = (host: LiveHost, since: number, now: number): Status => {
@@ -56,7 +55,7 @@ const awayStatus = (host: LiveHost, since: number, now: number): Status => {
   return [heardOf(host) === 'down' ? 'lost' : 'silent', `${heardOf(host)}; ${seen}`]
 }
 
-/** What a step is doing there, else what it is waiting for, else `idle`. */
+/** Describes the step that is running on the host, or else its current wait, or else `idle`. */
 export const statusOf = (host: LiveHost, waits: LiveCluster['waits'], now: number): Status => {
   const { state, silentSince, does, k3s, cluster, name } = host
   if (state !== 'active') return ['ask', state === 'pending' ? 'waiting to be let in' : state]
@@ -82,6 +81,6 @@ const distance = (a: string, b: string): number => {
   return row.at(-1) ?? 0
 }
 
-/** The name that somebody may have meant. */
+/** Returns the name closest to the typed one, for a "did you mean" hint. */
 export const nearest = (typed: string, names: readonly string[]): string | undefined =>
   names.map((name) => [distance(typed, name), name] as const).toSorted(([a], [b]) => a - b)[0]?.[1]

@@ -2,13 +2,21 @@ import { canonicalJson } from './json.ts'
 import type { AuditEntry } from './resources/audit.ts'
 import { textDigest } from './text/text-digest.ts'
 
-/** For how long lines of the audit log are kept; the newest one from before stays too, to show that. */
+/**
+ * How long audit log entries are kept. The newest entry older than this is kept too, as proof that nothing
+ * more recent was deleted.
+ */
 export const AUDIT_DAYS = 365
 
-/** What ties a line to all before it. */
+/**
+ * Hashes an audit entry. Each entry includes its predecessor's hash, which chains it to all earlier entries.
+ */
 export const auditDigest = (entry: Omit<AuditEntry, 'digest'>): string => textDigest(canonicalJson(entry))
 
-/** What is wrong with a line that follows another (null: with the line alone); null where nothing is. */
+/**
+ * Checks an audit entry against its predecessor, or on its own if `last` is null. Returns the problem, or
+ * null if the chain is intact.
+ */
 export const findBreak = (last: AuditEntry | null, { digest, ...entry }: AuditEntry): string | null => {
   const { seq, before } = entry
   if (auditDigest(entry) !== digest) return `line ${String(seq)} has been changed`

@@ -1,15 +1,15 @@
 /**
- * What a Drover agent can do, as one number that only rises. Code asks for a feature by name
- * (`host.capability >= Capability.rotation`); features that were released together share a value. A released
- * value never changes: a new step, parameter or fact gets a name with the value of the next release.
+ * The features of a Drover agent, as one number that only increases. Code checks for a feature by name
+ * (`host.capability >= Capability.rotation`), and features released together share a value. Released values
+ * never change: a new step, parameter or fact gets a new name with the next release's value.
  */
 export const Capability = {
   /** 1 (0.1.0, commit 0d90f54): clusters on SQLite and etcd, snapshots, restore and the firewall. */
   base: 1,
 
-  /** 2 (0.1.0, commit 3312bca9): takes over a running k3s, and releases it again. */
+  /** 2 (0.1.0, commit 3312bca9): adopts a running k3s, and releases it again. */
   adoption: 2,
-  /** 2: rotates tokens, certificates and keys of k3s, and follows the coordinator to new keys. */
+  /** 2: rotates k3s tokens, certificates and keys, and follows a rotation of the coordinator's keys. */
   rotation: 2,
   /** 2: pins the cluster's CA in the token of a joining node. */
   caPinning: 2,
@@ -34,18 +34,21 @@ export const Capability = {
   exactAdoption: 3,
 } as const
 
-/** The capability of the Drover agent of this build. */
+/** The capability level of this build's Drover agent. */
 export const AGENT_CAPABILITY: number = Math.max(...Object.values(Capability))
 
 const ENTRY = /^capability\.([1-9]\d{0,5})$/
 
 /**
- * How HELLO carries the number: as an entry of `takes`. HELLO is parsed strictly, so the coordinator of
- * commit 3312bca9 would refuse a new field, while it ignores an entry that it doesn't know.
+ * Encodes the capability level as an entry of HELLO's `takes` list. The coordinator of commit 3312bca9 parses
+ * HELLO strictly and would reject a new field, but it ignores unknown list entries.
  */
 export const capabilityEntry = (capability: number): string => `capability.${String(capability)}`
 
-/** The capability that a HELLO reports. Agents before 0.2.0 report none, and differ in having `takes`. */
+/**
+ * Reads the capability level from a HELLO. Agents before 0.2.0 don't report one: they are level 2 if they
+ * send `takes`, otherwise level 1.
+ */
 export const capabilityOf = ({ takes }: { readonly takes?: readonly string[] | undefined }): number => {
   if (takes === undefined) return 1
   const reported = takes.map((entry) => ENTRY.exec(entry)?.[1]).find((number) => number !== undefined)

@@ -1,6 +1,5 @@
 import * as z from 'zod'
 
-/** Where a server keeps its objects, and what a snapshot is a copy of. */
+/** The database in which a k3s server stores its Kubernetes objects. */
 export const DatastoreSchema = z.enum(['sqlite', 'etcd'])
-/** See {@link DatastoreSchema}. */
 export type Datastore = z.infer<typeof DatastoreSchema>

@@ -7,8 +7,8 @@ import { SNAPSHOT_ERRORS } from './errors/snapshots.ts'
 import { STEP_ERRORS } from './errors/steps.ts'
 
 /**
- * The one error table: REST problems, refused orders and failed steps, each in the file of its subject. The
- * reference page is made from it.
+ * All error codes, for REST problems, rejected orders and failed steps. The error reference page is generated
+ * from this table.
  */
 export const ERRORS = {
   ...API_ERRORS,
@@ -19,21 +19,19 @@ export const ERRORS = {
   ...ACCESS_ERRORS,
 } as const
 
-/** A code of the error table. */
 export type ErrorCode = keyof typeof ERRORS
 const codes = Object.keys(ERRORS) as [ErrorCode, ...ErrorCode[]]
-/** Accepts a code of the error table. */
 export const ErrorCodeSchema = z.enum(codes)
 
 /**
- * The one error class: a code of the table, what exactly happened, and the evidence (what was run, what came
- * back; secrets masked).
+ * Drover's only error class. It carries an error code, a specific message, and evidence (the command that ran
+ * and its output, with secrets masked).
  */
 export class DroverError extends Error {
   override readonly name = 'DroverError'
   readonly code: ErrorCode
   readonly evidence: string
-  /** Says what happened in words for people; the table gives cause and remedy. */
+  /** `message` describes this particular failure. The general cause and remedy come from {@link ERRORS}. */
   constructor(
     code: ErrorCode,
     message: string,

@@ -1,7 +1,7 @@
 import * as z from 'zod'
 
-/** An id of etcd as decimal text: it goes up to 2^64, which a number of JSON does not hold. */
+/** An etcd id as a decimal string, because ids go up to 2^64 and don't fit in a JSON number. */
 export const EtcdIdSchema = z.string().regex(/^[0-9]{1,20}$/)
 
-/** The most members that a host tells of. */
+/** The maximum number of etcd members that a host reports. */
 export const MOST_MEMBERS = 16

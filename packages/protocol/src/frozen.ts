@@ -1,6 +1,6 @@
 type Plain = string | number | boolean | null | undefined
 
-/** A JSON value that nobody may change, all the way down. */
+/** A deeply readonly JSON value. */
 export type Frozen<T> = T extends Plain
   ? T
   : T extends readonly (infer E)[]

@@ -1,14 +1,13 @@
 import * as z from 'zod'
 
-/** Anything JSON can hold, without floats that are not integers where the wire is concerned. */
+/** Any JSON value. Numbers on the wire must be integers. */
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json }
 
-/** Accepts any JSON value. */
 export const JsonSchema: z.ZodType<Json> = z.json() as z.ZodType<Json>
 
 /**
- * JSON with sorted keys and no blanks: the same value always gives the same text (RFC 8785 for integers and
- * strings).
+ * Serialises JSON with sorted keys and no whitespace, so that equal values give equal text (RFC 8785 for
+ * integers and strings).
  */
 export const canonicalJson = (value: Json): string => {
   if (Array.isArray(value)) return `[${value.map(canonicalJson).join(',')}]`

@@ -1,4 +1,4 @@
-/** Makes a value when it is first asked for, and once: what takes memory is not made by an import. */
+/** Computes a value on first use and caches it, so that importing a module doesn't allocate it. */
 export const once = <T>(make: () => T): (() => T) => {
   let made: { readonly value: T } | null = null
   return () => (made ??= { value: make() }).value

@@ -14,7 +14,10 @@ import { isStepKind, STEPS, type StepKind, type StepParams } from './steps/index
 /** 32 raw bytes as base64url without padding. */
 export const Key32Schema = z.string().regex(/^[A-Za-z0-9_-]{43}$/)
 
-/** One signed step for one host: its exact bytes are signed, journaled and never serialised again. */
+/**
+ * An order is one signed step for one host. Its exact bytes are signed and journaled, and are never
+ * re-serialised.
+ */
 export const OrderSchema = z.strictObject({
   id: OrderIdSchema.refine((id) => id.startsWith('ord-'), 'is of a firing, which no order may be'),
   run: RunIdSchema.nullable(),
@@ -37,7 +40,6 @@ export const OrderSchema = z.strictObject({
     .describe('secret name to base64url of the sealed blob'),
   answerTo: Key32Schema.nullable().describe('X25519 key that a secret result is sealed to'),
 })
-/** See {@link OrderSchema}. */
 export type Order = z.infer<typeof OrderSchema>
 
 /** An order whose kind is known and whose params have been validated. */
@@ -46,8 +48,8 @@ export type TypedOrder<K extends StepKind = StepKind> = {
 }[K]
 
 /**
- * Validates kind and params against the catalogue; null where the kind is unknown or the params are not of
- * its schema.
+ * Validates an order's kind and params against the step catalogue. Returns null if the kind is unknown or the
+ * params are invalid.
  */
 export const typeOrder = (order: Order): TypedOrder | null => {
   if (!isStepKind(order.kind)) return null

@@ -8,7 +8,10 @@ import type { StepClass, Touch } from './step.ts'
 import type { Role, View, ViewPatch } from './view.ts'
 import type { ClusterSpec } from './resources/cluster-spec.ts'
 
-/** `kind@host#` and the canonical JSON of the params: the same situation gives the same key. */
+/**
+ * Identifies an action as `kind@host#` plus the canonical JSON of its params, so replanning the same
+ * situation gives the same key.
+ */
 export type ActionKey = string
 
 /** A step of one kind for one host. */
@@ -19,38 +22,41 @@ export type ActionOf<K extends StepKind> = {
   readonly params: StepParams<K>
   readonly class: StepClass
   readonly why: Said
-  /** What changes on the servers: actions that belong to one change name the same host. */
+  /** Groups the actions that form one change to the servers: they all name the same host here. */
   readonly change: HostId | null
 }
-/** One step for one host that a rule wants next; its kind tells the type of its params. */
+/** A step that a rule wants to run next on one host. `kind` determines the type of `params`. */
 export type Action = { readonly [K in StepKind]: ActionOf<K> }[StepKind]
 
-/** A typed answer instead of silence: what is waited for, what ends it, when it gives up. */
+/** Explains why a rule can't act yet: what it is waiting for, what ends the wait, and when it times out. */
 export type Wait = {
   readonly key: string
   readonly reason: Said
   readonly on: readonly HostId[]
   readonly endsWhen: Said
   readonly limit: Ms
-  /** What the forecast goes on with. */
+  /** The state that a plan assumes once the wait has ended. */
   readonly assume: ViewPatch
 }
 
-/** What the second reader found: `fatal` blocks dispatch, `asks` needs a person, `note` is shown. */
+/**
+ * A problem found by preflight or invariant checks. `fatal` blocks dispatch, `asks` needs the operator's
+ * attention, and `note` is informational.
+ */
 export type Finding = {
   readonly level: 'fatal' | 'asks' | 'note'
   readonly said: Said
   readonly on: readonly HostId[]
 }
 
-/** The result of planning once. */
+/** The result of running the planner once. */
 export type Plan = {
   readonly actions: readonly Action[]
   readonly waits: readonly Wait[]
   readonly findings: readonly Finding[]
 }
 
-/** An order in flight; an ended one stays open until newer facts of its host arrive. */
+/** An order in flight. A finished order still counts as open until its host reports newer facts. */
 export type OpenOrder = {
   readonly key: ActionKey
   readonly host: HostId
@@ -60,81 +66,83 @@ export type OpenOrder = {
 }
 
 /**
- * The part that a host had in its cluster, and when a person said that it is gone for good; `unasked`: no
- * person did, but the policy of the spec.
+ * A permanently lost host's former role, and when it was declared lost. `unasked` means that the spec's
+ * policy declared it, not the operator.
  */
 export type Lost = { readonly role: Role; readonly at: Time; readonly unasked?: true }
 
-/** Every choice made from measurement, frozen at approval. */
+/** All choices that Drover derived from host measurements. They are frozen when the plan is approved. */
 export type Settled = {
   readonly incarnation: number
   readonly seed: HostId
   readonly roles: Readonly<Record<HostId, Role>>
   /**
-   * Members that the spec no longer means: they leave, and are forgotten when nothing of the cluster is left
-   * on them. Absent: none.
+   * Members that the spec no longer selects. They are removed, and dropped from this list once nothing of the
+   * cluster remains on them. Omitted when empty.
    */
   readonly leaving?: readonly HostId[]
   /**
-   * Hosts that a person has said to be gone for good, with the part that they had: nobody waits for them, and
-   * one that comes back after all gives back what it holds of the cluster. Absent: none.
+   * Hosts declared permanently lost, with their former roles. Runs don't wait for them, and if one returns,
+   * the cluster is removed from it. Omitted when empty.
    */
   readonly lost?: Readonly<Record<HostId, Lost>>
   /**
-   * Hosts on which a k3s ran that wasn't Drover's: it is taken over as it runs, and where that has been done
-   * they are like any other. Absent: none.
+   * Hosts whose existing k3s is adopted while it runs. After adoption they are treated like any other host.
+   * Omitted when empty.
    */
   readonly adopts?: readonly HostId[]
-  /** Hosts whose pods a person has said to delete in this run, whatever holds them. Absent: none. */
+  /**
+   * Hosts that the operator chose to force-drain in this run, deleting pods that can't be evicted. Omitted
+   * when empty.
+   */
   readonly forced?: readonly HostId[]
   readonly node: Readonly<Record<HostId, { readonly ip: string; readonly iface: string }>>
   /**
-   * Where others reach the hosts, by an interface that isn't the node's. Absent: the spec has no network for
-   * that.
+   * Each host's external address, on an interface other than the node's. Omitted if the spec has no external
+   * network.
    */
   readonly external?: Readonly<Record<HostId, { readonly ip: string; readonly iface: string }>>
   /** Host name or address that kubeconfig and SANs use, without scheme and port. */
   readonly apiEndpoint: string
-  /** SHA-256 of the binary and of each image archive, per architecture, as far as hosts need them. */
+  /** The SHA-256 of the k3s binary and of each image archive, for each architecture in use. */
   readonly artifacts: Readonly<Partial<Record<'amd64' | 'arm64', Artifacts>>>
   /**
-   * How often the settings have changed that k3s's agents take over from their servers as they start. Absent:
-   * never.
+   * Counts changes to the settings that k3s agents inherit from their servers at startup. Omitted if they
+   * never changed.
    */
   readonly shared?: number
-  /** How often its certificates, tokens and keys were changed: each host is brought to that. Absent: never. */
+  /**
+   * How many times each kind of credential was rotated. Every host is brought up to these counts. Omitted if
+   * nothing was rotated.
+   */
   readonly rotated?: Rotated
   /**
-   * What the spec says for `k3s.version`, where that is a word such as `stable` or `v1.36`: the release that
-   * was chosen for it stays while it says the same. Absent: a release tag.
+   * The spec's `k3s.version` if it is a channel such as `stable` or `v1.36`. The chosen release stays pinned
+   * until this value changes. Omitted for an exact release tag.
    */
   readonly versionWord?: string
-  /**
-   * Who made the GPU of a host, where the spec asks for that; a host without one has no entry. Absent: of
-   * none.
-   */
+  /** The GPU vendor of each host that has a GPU, if the spec asks for GPU support. Omitted when empty. */
   readonly gpus?: Readonly<Record<HostId, string>>
-  /** The timing of etcd; absent where the datastore is SQLite. */
+  /** etcd's heartbeat and election timing. Omitted for SQLite. */
   readonly etcd?: EtcdTiming
-  /** Absent where the spec has no firewall. */
+  /** Omitted if the spec has no firewall. */
   readonly firewall?: SettledFirewall
   readonly why: readonly Said[]
 }
 /**
- * Who dials in from outside while new rules of a firewall are on trial: a host, the coordinator itself, or
- * the drover command that follows the run.
+ * The party that connects from outside to verify new firewall rules during a trial: a host, the coordinator,
+ * or the CLI that follows the run.
  */
 export type Witness = HostId | 'coordinator' | 'operator'
 /**
- * What was chosen for the firewall: of each host the interfaces that are guarded, and who beside the members
- * may bear witness.
+ * The resolved firewall settings: the guarded interfaces of each host, and the probers available besides
+ * cluster members.
  */
 export type SettledFirewall = {
   /**
-   * `coordinator`: the port that the coordinator listens on where it runs on that very host, else null;
-   * `outside`: guarded interfaces on which nobody counts as a node, absent where there are none; `isFlushed`:
-   * a firewalld runs there, whose reloads flush the rules of k3s; `vpnPort`: the UDP port of the tunnel that
-   * has its node address.
+   * `coordinator` is the coordinator's port if it runs on this host, else null. `outside` lists guarded
+   * interfaces on which no source is trusted as a node. `isFlushed` means that firewalld is running, whose
+   * reloads flush the rules of k3s. `vpnPort` is the UDP port of the tunnel that carries the node address.
    */
   readonly hosts: Readonly<
     Record<
@@ -149,19 +157,19 @@ export type SettledFirewall = {
     >
   >
   readonly witnesses: readonly Witness[]
-  /** Where the drover command dials from, where it is the only witness. */
+  /** The address that the CLI connects from, if the CLI is the only prober. */
   readonly operator?: string
 }
-/** Hashes that a cluster's hosts of one architecture install. */
+/** The hashes of the k3s binary and image archives for one architecture. */
 export type Artifacts = {
   readonly binary: string
   readonly images: readonly { readonly name: string; readonly sha256: string }[]
 }
 
-/** What became of an action until now: how often it was sent, and what its host said when it failed last. */
+/** How many times an action was sent, and the host's error message from its last failure. */
 export type Tried = { readonly sent: number; readonly said: string | null }
 
-/** All that `planCluster` reads. */
+/** Everything that `planRound` reads. */
 export type PlanInput = {
   readonly now: Time
   readonly spec: ClusterSpec
@@ -169,36 +177,41 @@ export type PlanInput = {
   readonly view: View
   readonly requests: readonly Request[]
   readonly open: readonly OpenOrder[]
-  /** Since when each wait (by key) has been waited for. */
+  /** When each wait started, by wait key. */
   readonly waiting: Readonly<Record<string, Time>>
   /**
-   * A run that changes etcd's members is open: they tell how they are four times a second, and their word is
-   * old sooner.
+   * Set while a run changes etcd membership. Members then report four times a second, and their reports go
+   * stale sooner.
    */
   readonly isPaced?: true
-  /** Of actions that were sent before; absent: of none. */
+  /** The history of actions that were already sent. Omitted when empty. */
   readonly tried?: Readonly<Record<ActionKey, Tried>>
-  /** Nodes of former members that the cluster has during a restore; absent: none. */
+  /** Node objects of former members that exist in the cluster during a restore. Omitted when empty. */
   readonly staleNodes?: readonly { readonly host: HostId; readonly node: string; readonly role: Role }[]
-  /** No run is open: what a run does to a host for a while is taken back. */
+  /** Set when no run is active, so that rules undo the temporary changes that runs make to hosts. */
   readonly isIdle?: true
-  /** A round of a forecast after its first: nothing was measured anew, so that only the rules are asked. */
+  /**
+   * Set for every simulated round of a plan after the first. No measurements have changed, so only the rules
+   * are evaluated.
+   */
   readonly isPredicted?: true
 }
 
-/** A rule's answer. */
 export type RuleResult =
   | { readonly kind: 'done' }
   | { readonly kind: 'wait'; readonly waits: readonly Wait[] }
   | { readonly kind: 'act'; readonly actions: readonly Action[]; readonly waits: readonly Wait[] }
 
-/** One entry of the planner's list. `independent`: goes on although an earlier rule is not done. */
+/** A planner rule. An `independent` rule runs even when an earlier rule is not done. */
 export type Rule = {
   readonly independent: boolean
   readonly decide: (input: PlanInput) => RuleResult
 }
 
-/** One action of a forecast with what it touches and how many failures the cluster tolerates after it. */
+/**
+ * One action in a plan, with what it changes on the host and how many server failures the cluster tolerates
+ * afterwards.
+ */
 export type Line = {
   readonly action: Action
   readonly touches: readonly Touch[]
@@ -207,31 +220,36 @@ export type Line = {
   readonly voters: number
   readonly tolerates: number
 }
-/** One round of planning: a multiset, order inside is free. */
+/** The actions and waits of one planning round. Their order within the phase has no meaning. */
 export type Phase = { readonly lines: readonly Line[]; readonly waits: readonly Wait[] }
-/** The whole run, predicted: plan, apply the effects, plan again, until quiet. */
+/**
+ * A prediction of a complete run, built by repeatedly planning a round and applying its effects until nothing
+ * is left to do.
+ */
 export type Forecast = {
   readonly cluster: string
   readonly spec: ClusterSpec
   readonly settled: Settled
   readonly requests: readonly string[]
   readonly phases: readonly Phase[]
-  /** `removesLearner`: a learner of our own that is stuck may be taken out again. */
+  /**
+   * The failure policy. `removesLearner` lets the run remove an etcd learner that it added if the learner
+   * gets stuck.
+   */
   readonly ifItFails: { readonly retries: number; readonly removesLearner?: true }
   readonly findings: readonly Finding[]
   readonly runnersUp: readonly Said[]
 }
 
-/** How often an action was sent and how it ended. */
+/** How many times an action was sent, succeeded and failed. */
 export type Attempts = { readonly sent: number; readonly done: number; readonly failed: number }
-/** Where a run stands. */
 export type RunState =
   | { readonly kind: 'running' | 'waiting' }
-  /** `left`: agents that were silent, and get what they missed when they are back; absent: none. */
+  /** `left` lists the agents that were unreachable. They catch up when they reconnect. Omitted when empty. */
   | { readonly kind: 'done'; readonly left?: readonly HostId[] }
   | { readonly kind: 'asking' | 'failed' | 'paused'; readonly said: Said }
   | { readonly kind: 'cancelled' | 'superseded'; readonly by: string }
-/** An approved forecast being carried out. */
+/** The execution of an approved plan. */
 export type Run = {
   readonly id: string
   readonly forecast: string

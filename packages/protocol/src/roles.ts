@@ -1,7 +1,10 @@
-/** What a route lets its caller do; `public` needs no token, `ticket` the ticket of an order instead of one. */
+/**
+ * The permission that a route requires. `public` needs no token, and `ticket` needs an order's ticket instead
+ * of a token.
+ */
 export type Right = 'public' | 'ticket' | 'read' | 'operate' | 'secret' | 'admin'
 
-/** What each role may do; every role may use what is public. */
+/** The permissions of each role. Public routes are open to all roles. */
 const GRANTED = {
   viewer: ['read'],
   auditor: ['read'],
@@ -12,15 +15,14 @@ const GRANTED = {
 /** The role of an API token. */
 export type ApiRole = keyof typeof GRANTED
 
-/** All roles, the one that may do least first. */
+/** All roles, from least to most privileged. */
 export const API_ROLES = ['viewer', 'auditor', 'operator', 'admin'] as const satisfies readonly ApiRole[]
 
 const rightsOf = (role: ApiRole): readonly Right[] => GRANTED[role]
 
-/** Whether a role has a right. */
 export const hasRight = (role: ApiRole, right: Right): boolean =>
   right === 'public' || rightsOf(role).includes(right)
 
-/** Whether a role may do all that another one may: only then can it make a token of that role. */
+/** A role may create tokens for another role only if it has all of that role's permissions. */
 export const mayGive = (role: ApiRole, other: ApiRole): boolean =>
   rightsOf(other).every((right) => hasRight(role, right))

@@ -1,29 +1,27 @@
 import * as z from 'zod'
 
-/**
- * What of a cluster can be changed while it runs, each kind with a plan of its own. The order is that of the
- * help.
- */
+/** The credentials that can be rotated in a running cluster, in the order that the CLI help lists them. */
 export const ROTATIONS = ['certificates', 'ca', 'server-token', 'agent-token', 'encryption-keys'] as const
 
-/** A kind of rotation. */
 export type Rotation = (typeof ROTATIONS)[number]
 
-/** How often each kind was rotated in the life of a cluster; absent: never. */
+/** How many times each kind of credential has been rotated in a cluster. A missing key means never. */
 export type Rotated = { readonly [K in Rotation]?: number }
 
-/** New encryption keys come in so many changes of the datastore; all servers start again after each. */
+/** Rotating the encryption keys takes this many datastore changes, and all servers restart after each one. */
 export const KEY_STAGES = 3
 
 /**
- * Which tokens and keys a host has, by kind of rotation, of those that its cluster has had; the first where a
- * kind isn't named. Kinds of a newer version are let through.
+ * The generation of each token and key that a host has, by rotation kind. A missing kind means the original
+ * generation. Unknown kinds from newer versions are accepted.
  */
 export const HeldSchema = z.lazy(() => z.record(z.string().max(32), z.int().min(0)))
-/** See its schema. */
 export type Held = Readonly<Record<string, number>>
 
-/** True where a host that tells what it has has all of that; whoever can't tell has what it was given. */
+/**
+ * Returns true if a host has exactly the wanted credential generations. A host that can't report them is
+ * assumed to have them.
+ */
 export const isHeld = (wanted: Held = {}, held: Held | undefined = wanted): boolean =>
   [...new Set([...Object.keys(wanted), ...Object.keys(held)])].every(
     (kind) => (wanted[kind] ?? 0) === (held[kind] ?? 0),

@@ -3,8 +3,8 @@ import type { Order } from './order.ts'
 import type { SealContext } from './wire/signed-bytes.ts'
 
 /**
- * What a secret of an order is sealed with: both sides build it from the order, so it fits no other order and
- * no other secret.
+ * The context that a secret in an order is encrypted with. Both sides derive it from the order, so the
+ * ciphertext can't be reused for another order or secret.
  */
 export const sealContextOf = (
   order: Pick<Order, 'id' | 'cluster' | 'audience' | 'notAfter'>,
@@ -18,13 +18,13 @@ export const sealContextOf = (
   sealSerial: 0,
 })
 
-/** What the tokens of a cluster are sealed with that a host tells in the result of an order. */
+/** The encryption context for the cluster tokens that a host returns in an order's result. */
 export const tokensContextOf = (order: Pick<Order, 'id' | 'cluster' | 'audience'>): SealContext =>
   sealContextOf({ ...order, notAfter: 0 }, 'cluster-tokens')
 
 /**
- * What an answer to a person (a kubeconfig) is sealed with: only what the person's CLI knows, cluster and
- * request.
+ * The encryption context for a secret returned to a user, such as a kubeconfig. It uses only the cluster and
+ * request id, which the CLI knows.
  */
 export const answerContextOf = (cluster: ClusterName, request: RequestId): SealContext => ({
   purpose: 'answer',

@@ -1,13 +1,15 @@
 import * as z from 'zod'
 
-/** Plain bytes of each frame of a copy but the last, which has the rest. */
+/** The plaintext size of every backup frame except the last, which holds the remainder. */
 export const COPY_FRAME = 1_048_576
-/** What sealing adds to a frame. */
+/** The size of the authentication tag that encryption adds to each frame. */
 export const COPY_TAG = 16
-/** The most bytes that the head of a copy has. */
 export const COPY_HEAD = 4096
 
-/** Where the frames of a copy lie: after a head, each `COPY_TAG` longer than what is in it; all in bytes. */
+/**
+ * The layout of an encrypted backup, in bytes: a header followed by frames, each `BACKUP_TAG_BYTES` longer
+ * than its plaintext.
+ */
 export type CopyLayout = {
   readonly head: number
   readonly bytes: number
@@ -16,15 +18,17 @@ export type CopyLayout = {
 }
 
 /**
- * The layout of a copy of so many plain bytes; nothing has one frame that is empty, so that its end is sealed
- * too.
+ * Computes the layout for a plaintext size. Empty input still gets one frame, so that the end of the file is
+ * authenticated.
  */
 export const copyLayout = (head: number, bytes: number): CopyLayout => {
   const frames = Math.max(1, Math.ceil(bytes / COPY_FRAME))
   return { head, bytes, frames, total: head + bytes + frames * COPY_TAG }
 }
 
-/** A frame's place in the copy and in the plain file. */
+/**
+ * A frame's offset in the encrypted backup (`at`) and in the plaintext (`from`), and its plaintext length.
+ */
 export type CopyFrame = {
   readonly index: number
   readonly at: number
@@ -32,7 +36,7 @@ export type CopyFrame = {
   readonly plain: number
 }
 
-/** The frame of a number; throws RangeError for one that the copy does not have. */
+/** Locates a frame by index. Throws RangeError if the backup has no such frame. */
 export const copyFrame = ({ head, bytes, frames }: CopyLayout, index: number): CopyFrame => {
   if (!Number.isInteger(index) || index < 0 || index >= frames)
     throw new RangeError('the copy has no such frame')
@@ -45,29 +49,28 @@ export const copyFrame = ({ head, bytes, frames }: CopyLayout, index: number): C
   }
 }
 
-/** The number of the frame that holds a place behind the head, at most the last one. */
+/** Returns the index of the frame that contains a byte offset, clamped to the first and last frame. */
 export const frameHolding = ({ head, frames }: CopyLayout, place: number): number =>
   Math.min(frames - 1, Math.max(0, Math.floor((place - head) / (COPY_FRAME + COPY_TAG))))
 
 /**
- * What the coordinator says of a copy: how much of it is there, and whether that is all of it, opened and
- * found good.
+ * The coordinator's status for a backup upload: the bytes received, and whether the backup is complete and
+ * verified.
  */
 export const CopyStandingSchema = z.strictObject({
   bytes: z.int().min(0),
   total: z.int().min(0),
   whole: z.boolean(),
 })
-/** See {@link CopyStandingSchema}. */
 export type CopyStanding = z.infer<typeof CopyStandingSchema>
 
 const RANGE = /^bytes (\d{1,15})-(\d{1,15})\/(\d{1,15})$/
 
-/** Content-Range of what is sent from a place on to the end. */
+/** Formats the Content-Range header for an upload from an offset to the end. */
 export const copyRange = (from: number, total: number): string =>
   `bytes ${String(from)}-${String(total - 1)}/${String(total)}`
 
-/** From where a Content-Range goes to the end, and of how many bytes; null for any other text. */
+/** Parses a Content-Range header. Returns null unless the range extends to the end of the file. */
 export const readCopyRange = (text: string): { readonly from: number; readonly total: number } | null => {
   const [, from = NaN, last = NaN, total = NaN] = (RANGE.exec(text) ?? []).map(Number)
   return from <= last && last === total - 1 ? { from, total } : null

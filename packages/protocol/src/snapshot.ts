@@ -4,8 +4,8 @@ import { EtcdIdSchema, MOST_MEMBERS } from './etcd-id.ts'
 import { ClusterNameSchema, Sha256Schema, TimeSchema } from './ids.ts'
 
 /**
- * The name of a snapshot, which is that of its folder: lower-case letters, digits, inner dots and dashes, at
- * most 63.
+ * A snapshot name, which is also its folder name: up to 63 lower-case letters, digits, and inner dots or
+ * dashes.
  */
 export const SnapshotNameSchema = z
   .string()
@@ -15,8 +15,8 @@ export const SnapshotNameSchema = z
   )
 
 /**
- * What is known of a snapshot that was taken of an etcd member: asked before the first and after the last
- * byte of it.
+ * The state of the etcd member that a snapshot was taken from, queried just before and just after the
+ * transfer.
  */
 export const EtcdCopySchema = z.lazy(() =>
   z.strictObject({
@@ -34,10 +34,12 @@ export const EtcdCopySchema = z.lazy(() =>
       .describe('names of the members at that time, learners included; empty: not reported'),
   }),
 )
-/** See {@link EtcdCopySchema}. */
 export type EtcdCopy = z.infer<typeof EtcdCopySchema>
 
-/** What a snapshot's meta.json says; it is written last, so a folder without it holds no whole snapshot. */
+/**
+ * The contents of a snapshot's meta.json. That file is written last, so a folder without it holds an
+ * incomplete snapshot.
+ */
 export const SnapshotSchema = z.strictObject({
   name: SnapshotNameSchema,
   cluster: ClusterNameSchema,
@@ -61,35 +63,33 @@ export const SnapshotSchema = z.strictObject({
     ),
   etcd: EtcdCopySchema.exactOptional().describe('only for a snapshot of an etcd member'),
 })
-/** See {@link SnapshotSchema}. */
 export type Snapshot = z.infer<typeof SnapshotSchema>
 
-/** A snapshot as its host reports it; `opens`: by the token that is on the host now. */
+/** A snapshot as reported by its host. `opens` is true if the host's current server token can decrypt it. */
 export const SnapshotFactSchema = z.strictObject({ ...SnapshotSchema.shape, opens: z.boolean() })
-/** See {@link SnapshotFactSchema}. */
 export type SnapshotFact = z.infer<typeof SnapshotFactSchema>
 
 /**
- * True for a snapshot to which the cluster could go back now: its own, consistent, and opened by the token
- * that its host has.
+ * A snapshot is restorable if it belongs to the cluster, is consistent, and can be decrypted with its host's
+ * current token.
  */
 export const isGoodSnapshot = (
   snapshot: Pick<SnapshotFact, 'cluster' | 'opens' | 'grade'>,
   cluster: string,
 ): boolean => snapshot.cluster === cluster && snapshot.opens && snapshot.grade === 'consistent'
 
-/** The most snapshots that a host reports, the newest of them. */
+/** A host reports at most this many snapshots, keeping the newest. */
 export const MOST_SNAPSHOTS = 64
 
 /**
- * What rules read of the snapshots on a host, by name; of those that its token does not open only that the
- * name is taken.
+ * The planner's view of a host's snapshots. A `foreign` snapshot can't be decrypted with the host's token,
+ * and only matters because its name is taken.
  */
 export type SnapshotsHeld = Readonly<
   Record<string, { readonly cluster: string; readonly incarnation: number; readonly foreign?: true }>
 >
 
-/** The part of a host's report that rules read. */
+/** Reduces a host's reported snapshots to the fields that planner rules read. */
 export const heldSnapshots = (all: readonly SnapshotFact[]): SnapshotsHeld =>
   Object.fromEntries(
     all.map(({ name, cluster, incarnation, opens }) => [

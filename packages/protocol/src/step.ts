@@ -5,48 +5,54 @@ import type { Said } from './said.ts'
 import type { View, ViewPatch } from './view.ts'
 
 /**
- * What may run at once: at most one `disrupt`, `membership` or `destroy` change on a cluster's servers at a
- * time.
+ * Determines which steps may run concurrently. Only one `disrupt`, `membership` or `destroy` change runs on a
+ * cluster's servers at a time.
  */
 export type StepClass = 'observe' | 'prepare' | 'disrupt' | 'membership' | 'destroy'
-/** Who must agree on the host: nobody, a person at the host, or the holder of the operator key. */
+/**
+ * The consent that a step needs on the host: none, confirmation by a local user, or a grant from the holder
+ * of the operator key.
+ */
 export type Consent = 'allow' | 'confirm' | 'grant'
-/** One thing that a step makes, changes or removes on the host. */
+/** A resource that a step creates, changes or removes on the host. */
 export type Touch = {
   readonly what: 'file' | 'unit' | 'link' | 'route' | 'rule' | 'process' | 'member' | 'node'
   readonly name: string
   readonly how: 'made' | 'changed' | 'removed'
 }
 
-/** A step's definition: pure and whole. The four verbs that need a host live in the agent. */
+/**
+ * The side-effect-free definition of a step. The four operations that need a host are implemented in the
+ * agent.
+ */
 export type StepDefinition<K extends string, P, R> = {
   readonly kind: K
   readonly params: z.ZodType<P>
   readonly result: z.ZodType<R>
   readonly class: (params: P) => StepClass
   readonly consent: Consent
-  /** The dry-run line, the log line and the docs line. */
+  /** Describes the step for plans, logs and docs. */
   readonly describe: (params: P) => Said
   readonly touches: (params: P) => readonly Touch[]
-  /** Predicts only what rules read. */
+  /** Predicts the step's effect on the facts that planner rules read. */
   readonly effect: (view: View, host: HostId, params: P) => ViewPatch
-  /** Names of the secrets that travel sealed beside the params. */
+  /** The names of the secrets that are sent encrypted along with the params. */
   readonly secrets: (params: P) => readonly string[]
   readonly timeout: Ms
   readonly undo: 'undoes' | { readonly irreversible: Said }
   /** One sentence for the reference page. */
   readonly summary: string
-  /** A whole, valid example of params: docs, golden frames and contract tests use it. */
+  /** A complete, valid example of the params, used by docs, golden frames and contract tests. */
   readonly example: NoInfer<P>
 }
 
-/** A definition as it is written down: what takes memory is made when somebody first asks for it. */
+/** A step definition whose schemas are built on first use, to save memory. */
 type WrittenStep<K extends string, P, R> = Omit<StepDefinition<K, P, R>, 'params' | 'result'> & {
   readonly params: () => z.ZodType<P>
   readonly result: () => z.ZodType<R>
 }
 
-/** Keeps the literal kind and infers params and result from the schemas. */
+/** Defines a step, keeping its literal kind and inferring the params and result types from the schemas. */
 export const defineStep = <const K extends string, P, R>(
   written: WrittenStep<K, P, R>,
 ): StepDefinition<K, P, R> => {

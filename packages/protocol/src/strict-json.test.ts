@@ -113,7 +113,7 @@ const randomValue = (next: (below: number) => number, depth: number): unknown =>
     : Object.fromEntries(children.map((child, index) => [`k${String(index)}`, child]))
 }
 
-/** Half of the time one character is changed, taken out or doubled. */
+/** Changes, deletes or duplicates one character, half of the time. */
 const mutate = (text: string, next: (below: number) => number): string => {
   const at = next(text.length)
   const kind = next(6)

@@ -1,7 +1,7 @@
-/** Bounds of a strict JSON text; lengths of strings are in UTF-16 units. */
+/** Size limits for strict JSON parsing. String lengths are in UTF-16 code units. */
 export type StrictJsonLimits = { depth: number; string: number; array: number; keys: number }
 
-/** Why a text was refused. */
+/** The reason that a JSON text was rejected. */
 export type StrictJsonReason =
   | 'syntax'
   | 'byte-order-mark'
@@ -14,17 +14,19 @@ export type StrictJsonReason =
   | 'array-too-long'
   | 'too-many-keys'
 
-/** The parsed value, or the reason and the offset in UTF-16 units; the text itself is never echoed. */
+/**
+ * The parsed value, or the rejection reason and its offset in UTF-16 code units. The input is never echoed.
+ */
 export type StrictJsonResult =
   | { ok: true; value: unknown }
   | { ok: false; reason: StrictJsonReason; at: number }
 
-/** Bounds of everything that travels: depth 16, strings 64 Ki, arrays 4,096, objects 256 keys. */
+/** The limits for all JSON sent over the network. */
 export const STRICT_JSON_LIMITS: StrictJsonLimits = { depth: 16, string: 65_536, array: 4_096, keys: 256 }
 
 /**
- * Reads JSON and refuses whatever two readers could understand differently: duplicate keys, keys that reach a
- * prototype, numbers that are not safe integers (also `-0`, `1.0` and `1e2`), lone surrogates and a byte
+ * Parses JSON, rejecting anything that two parsers could interpret differently: duplicate keys, prototype
+ * keys, numbers that are not safe integers (including `-0`, `1.0` and `1e2`), lone surrogates and a byte
  * order mark.
  */
 export const parseStrictJson = (
@@ -146,7 +148,10 @@ const readString = (reader: Reader): string => {
   return value
 }
 
-/** Offset after the closing quote: the next quote that an even number of backslashes comes before. */
+/**
+ * Returns the offset after the closing quote, which is the next quote preceded by an even number of
+ * backslashes.
+ */
 const endOfString = (reader: Reader): number => {
   const { text } = reader
   for (let end = text.indexOf('"', reader.at + 1); end >= 0; end = text.indexOf('"', end + 1)) {

@@ -3,40 +3,45 @@ import type { HostId, Time } from './ids.ts'
 import type { Measured } from './inventory/measured.ts'
 import type { Said } from './said.ts'
 
-/** A value and when it was last seen (coordinator's clock, ms); what was never seen is an absent key. */
+/**
+ * A value and when it was last observed, in ms on the coordinator's clock. A fact that was never observed is
+ * omitted.
+ */
 export type Fact<T> = { readonly value: T; readonly seenAt: Time }
 
-/** A host's part in a cluster. */
+/** A host's k3s role. */
 export type Role = 'server' | 'agent'
 
-/** What others say of a host. */
+/** Facts about a host that come from other hosts or from the coordinator, not from the host itself. */
 export type HeardFacts = {
-  /** The host's Node object as a server of its cluster sees it. */
+  /** The state of the host's Node object, as seen by a server of its cluster. */
   readonly node: 'absent' | 'notReady' | 'ready' | 'cordoned'
-  /** The version of k3s that the host's Node shows; null: nobody tells. */
+  /** The k3s version shown on the host's Node, or null if no server reports it. */
   readonly kubelet: string | null
-  /** Drover itself has cordoned the Node, for as long as the host is upgraded. */
+  /** True while Drover has cordoned the Node for an upgrade. */
   readonly drained: boolean
-  /** Labels and taints that Drover gave the Node and that it still has, as words; absent: nobody knows. */
+  /**
+   * The Drover-managed labels and taints that are still on the Node, in kubectl syntax. Omitted if unknown.
+   */
   readonly given: readonly string[]
   /**
-   * What the members that vote list of the host's etcd member; the coordinator's own knowledge, from what
-   * other servers tell.
+   * The status of the host's etcd member in the voters' member lists. The coordinator derives it from the
+   * other servers' reports.
    */
   readonly listed: 'none' | 'learner' | 'voter'
   /**
-   * Digest of the staged rules that witnesses have reached the host under; the coordinator's own knowledge,
-   * not the host's word.
+   * The digest of the staged firewall rules under which probers reached the host. The coordinator records
+   * this; the host doesn't report it.
    */
   readonly witnessed: string | null
   /**
-   * True where k3s on the host sends its token only to a server with the CA that the cluster's servers tell;
-   * the coordinator's own knowledge. Absent: none of them tells, or the host doesn't.
+   * True if the host's k3s token pins the CA that the cluster's servers report. The coordinator derives this,
+   * and omits it if the servers or the host don't report a CA.
    */
   readonly pinned: boolean
 }
 
-/** What can be predicted of a host: only what an effect can name. */
+/** The host facts that a step's effect can predict. */
 export type HostFacts = OwnFacts & HeardFacts
 
 const HEARD = [
@@ -51,7 +56,7 @@ const HEARD = [
 
 const isHeard = (name: string): boolean => HEARD.some((one) => one === name)
 
-/** Facts of a host apart: those that it tells itself, and those that others do. */
+/** Splits a host's facts into those that it reports itself and those that come from other sources. */
 export const splitFacts = (
   facts: Partial<HostFacts>,
 ): { readonly own: Partial<OwnFacts>; readonly heard: Partial<HeardFacts> } => {
@@ -62,66 +67,77 @@ export const splitFacts = (
   }
 }
 
-/** What can be predicted of a cluster as a whole. */
+/** The cluster-wide facts that a step's effect can predict. */
 export type ClusterFacts = {
-  /** `up`: a server's `/readyz` answers ok. */
+  /** `up` if a server's `/readyz` returns ok. */
   readonly api: 'down' | 'up'
-  /** Requests that were answered, by id. */
+  /** The ids of the requests that have been fulfilled. */
   readonly answered: Readonly<Record<string, true>>
-  /** The server whose etcd member leads the others; null: none that is known. */
+  /** The server that is the etcd leader, or null if unknown. */
   readonly leader: HostId | null
-  /** A server that votes and tells another CA than those before it; null: all tell the same. */
+  /** A voting server that reports a different CA from the servers before it, or null if they all agree. */
   readonly otherCa: HostId | null
-  /** A server that is up and has yet to tell its CA; null: one has told, or none is up. */
+  /**
+   * A running server that has not reported its CA yet. Null once any server has reported it, or if none is
+   * running.
+   */
   readonly awaitedCa: HostId | null
-  /** Only in a forecast: it goes on as if the window of upgrades had opened. */
+  /** Set only while building a plan, to simulate that the upgrade window has opened. */
   readonly window: 'open'
 }
 
-/** One host as rules see it. */
+/** One host as planner rules see it. */
 export type HostView = {
   readonly name: string
   readonly online: Fact<boolean>
   readonly labels: Readonly<Record<string, string>>
   readonly arch: 'amd64' | 'arm64'
-  /** What its Drover agent can do; see `Capability`. */
+  /** The capability level of the host's Drover agent; see `Capability`. */
   readonly capability: number
-  /** The only part that its join token lets the host take. */
+  /** The role that the host's join token restricts it to. */
   readonly mayBe: Role | 'any'
-  /** The cluster that an approval has given the host to, also before its claim is written. */
+  /**
+   * The cluster that an approved plan assigned the host to. It is set even before the host has written its
+   * claim.
+   */
   readonly cluster: string | null
-  /** Absent: active. Nothing is planned on a host that is anything else. */
+  /** Omitted for an active host. Nothing is planned for a host in any other state. */
   readonly state?: 'pending' | 'suspended' | 'revoked'
-  /** Two machines hold this host's key: until a person says which one it is, nothing is sent to either. */
+  /**
+   * Two machines are using this host's key. Neither gets orders until the operator says which one is genuine.
+   */
   readonly clone?: boolean
   /**
-   * Why the firewall on trial cannot be trusted: witnesses say different things of it. Goes when a person has
-   * the run go on.
+   * Set when probers disagree about the firewall rules on trial, so the result can't be trusted. Cleared when
+   * the operator continues the run.
    */
   readonly doubt?: Said
   readonly measured?: Fact<Measured>
-  /** What its own agent last told of it, at `seenAt`; as on a bare host where it never told anything (null). */
+  /**
+   * The facts that the host's agent last reported, at `seenAt`. If it never reported (`seenAt` is null),
+   * these are the defaults of a fresh host.
+   */
   readonly own: OwnFacts
   readonly seenAt: Time | null
-  /** What others say of it; absent: nobody does. */
+  /** Facts about the host from other sources. A key is omitted if no source reports it. */
   readonly heard: Partial<HeardFacts>
 }
 
-/** What is observed of a cluster: only what rules read, every fact with its age. */
+/** The observed state of a cluster as planner rules see it, with a timestamp for every fact. */
 export type View = {
   readonly cluster: string
   readonly hosts: Readonly<Record<HostId, HostView>>
   readonly facts: { readonly [K in keyof ClusterFacts]?: Fact<ClusterFacts[K]> }
 }
 
-/** Replaces whole facts; stamped with the time of the input when applied. */
+/** An update to a view that replaces facts entirely. The new values get the planner input's timestamp. */
 export type ViewPatch = {
   readonly hosts?: Readonly<Record<string, Partial<HostFacts>>>
   readonly cluster?: Partial<ClusterFacts>
 }
 
 /**
- * Ages in ms after which a fact is stale; `etcd`: what a member says of itself while a run changes the
- * members, when it is told four times a second.
+ * The ages at which facts become stale. `etcd` applies to a member's own status during a membership change,
+ * when it is reported four times a second.
  */
 export const STALE_AFTER = { host: 45_000, inventory: 900_000, etcd: 5_000 } as const

@@ -11,21 +11,22 @@ import {
   type RouteAsk,
 } from '@drover/protocol/routes'
 
-/** Put in by the bundler: of the table of routes, only what the page needs. */
+/** The subset of the route table that the page needs, injected by the bundler. */
 declare const PAGE_CALLS: Readonly<
   Record<PageRoute | 'session.begin', Pick<Route, 'method' | 'path' | 'right'>>
 >
-/** See {@link PAGE_CALLS}. */
 export const CALLS = PAGE_CALLS
 
-/** The routes that the page calls for an answer. */
+/** The JSON routes that the page can call. */
 export type Called = (PageRoute | 'session.begin') & JsonRoute
 
-/** A request that came to nothing; status 0: no answer came, so it may have been done all the same. */
+/**
+ * A failed API request. Status 0 means that no response arrived, so the request may still have been executed.
+ */
 export class Refusal extends Error {
   readonly status: number
   readonly problem: Partial<Problem>
-  /** `problem`: as far as the coordinator has said one. */
+  /** `problem` holds whatever error details the coordinator sent. */
   constructor(status: number, problem: Partial<Problem>) {
     super(problem.message ?? "the coordinator didn't answer")
     this.status = status
@@ -33,12 +34,15 @@ export class Refusal extends Error {
   }
 }
 
-/** Where the key of the session is kept; all tabs share it. */
+/** The localStorage key under which all tabs share the session key. */
 export const KEY = 'drover-key'
 
-/** The coordinator's API, with the key of the session. */
+/** A client for the coordinator's API, authenticated with the session key. */
 export type Api = {
-  /** Throws a {@link Refusal}. `once`: the same request with the same text here is done once. */
+  /**
+   * Throws a {@link RequestError} on failure. Repeating a request with the same idempotency key executes it
+   * only once.
+   */
   readonly call: <K extends Called>(name: K, ask: RouteAsk<K>, once?: string) => Promise<RouteAnswer<K>>
   readonly follow: (after: number, signal: AbortSignal) => Promise<Response>
 }
@@ -49,7 +53,7 @@ const unanswered = (): never => {
   throw new Refusal(0, {})
 }
 
-/** `onSignedOut` is called before a request fails for lack of a session. */
+/** `onSignedOut` is called before a request fails because there is no valid session. */
 export const createApi = (onSignedOut: () => void): Api => {
   const send = async (
     url: string,

@@ -7,7 +7,10 @@ import type { Place } from '../route-of.ts'
 import { type Called, Refusal } from './api.ts'
 import type { Connection } from './session.ts'
 
-/** What every screen has; `now` is by the coordinator's clock, and stands still while the picture is old. */
+/**
+ * The context available to every screen. `now` follows the coordinator's clock and freezes while the overview
+ * is stale.
+ */
 export type Page = Connection & {
   readonly url: string
   readonly place: Place
@@ -15,19 +18,20 @@ export type Page = Connection & {
   readonly live: Live
   readonly now: number
   readonly isStale: boolean
-  /** No screen has been drawn before this one. */
+  /** True during the first render after the page loads. */
   readonly isFirst: boolean
-  /** `isSame`: it is the same screen, so that focus and history stay. */
+  /**
+   * Navigates to a URL. Pass `isSame` when staying on the same screen, to keep the focus and add no history
+   * entry.
+   */
   readonly go: (url: string, isSame?: boolean) => void
 }
 
-/** Hands the {@link Page} down. */
 export const PageContext = createContext(null as unknown as Page)
 
-/** See {@link Page}. */
 export const usePage = (): Page => useContext(PageContext)
 
-/** An answer that has come, why none has, and how to ask again. */
+/** The result of an API query: the response, the error if there is one, and a function to refetch. */
 export type Loaded<T> = {
   readonly value: T | null
   readonly refusal: Refusal | null
@@ -37,8 +41,8 @@ export type Loaded<T> = {
 const EVERY_MS = 1_000
 
 /**
- * The answer of a route (null: none is needed), asked for again when `cause` changes, once a second at most.
- * An answer that has come stays while later ones fail.
+ * Fetches a route, or nothing if the request is null. Refetches when `cause` changes, at most once a second.
+ * The last successful response is kept while later requests fail.
  */
 export const useAnswer = <K extends Called>(
   name: K,
@@ -78,8 +82,8 @@ export const useAnswer = <K extends Called>(
 }
 
 /**
- * What to do about each of these; the texts for all findings would be an eighth of the page, so it asks for
- * those it needs.
+ * Returns a lookup for the remedies of the given findings. Remedies are fetched on demand, because bundling
+ * them all would take up an eighth of the page.
  */
 export const useRemedy = (
   all: readonly { readonly said: Said | null }[],

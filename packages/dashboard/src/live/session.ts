@@ -2,19 +2,25 @@ import { type Api, createApi, KEY, Refusal } from './api.ts'
 import { type Shared, shareLive } from './share.ts'
 import { ageOf, stamp, type Store } from './store.ts'
 
-/** In ms: input is told once less than this is left of a session, and not again so soon if that fails. */
+/**
+ * User activity is reported once the session has less than `left` ms to go. A failed report is not retried
+ * for `again` ms.
+ */
 const INPUT = { left: 25 * 60_000, again: 5_000 } as const
-/** Where somebody was when their session ended; the link that signs them in again opens another tab. */
+/**
+ * The localStorage key for the URL that the user was on when the session ended. It is stored because a
+ * sign-in link opens a new tab.
+ */
 const BACK = 'drover-back'
 
-/** A tab's way to the coordinator. */
+/** A browser tab's connection to the coordinator. */
 export type Connection = {
   readonly api: Api
   readonly tryNow: () => void
   readonly signOut: () => Promise<void>
 }
 
-/** Tells the coordinator now and then that somebody is there. */
+/** Reports user activity to the coordinator occasionally, so that the session doesn't time out. */
 const reportInput = (store: Store, api: Api): void => {
   let told = stamp()
   const report = (): void => {
@@ -30,7 +36,7 @@ const reportInput = (store: Store, api: Api): void => {
   for (const type of ['keydown', 'pointerdown']) addEventListener(type, report, { capture: true })
 }
 
-/** Signs in with a link, or goes on with the session that this browser has, and keeps the picture up. */
+/** Signs in with a link, or resumes this browser's session, and then keeps the overview up to date. */
 export const connect = (store: Store, link: string, go: (url: string) => void): Connection => {
   let shared: Shared | null = null
   const signedOut = (): void => {

@@ -4,19 +4,22 @@ import { ageOf, STALE_MS, stamp, type Store } from './store.ts'
 import { readStream, type Word } from './stream.ts'
 
 const NAME = 'drover-live'
-/** For so long a hidden tab goes on. */
+/** How long a hidden tab keeps reading the stream. */
 const HIDDEN_MS = 5 * 60_000
 
-/** The first picture is drawn before the stream is opened, which then brings what was missed. */
+/**
+ * Gives the first overview time to render before the stream opens. The stream then delivers any missed
+ * changes.
+ */
 const DRAW_MS = 100
 
-/** `ask`: for the picture; `nudge`: try again now. */
+/** `ask` requests the current overview from the reading tab. `nudge` tells that tab to retry immediately. */
 type Message = Word | 'ask' | 'nudge'
 
-/** The stream of a browser, as one of its tabs has it. */
+/** One tab's handle on the overview stream that all tabs share. */
 export type Shared = { readonly tryNow: () => void; readonly stop: () => void }
 
-/** Takes a word into the store; false where changes before it are missing. */
+/** Applies a stream update to the store. Returns false if earlier changes are missing. */
 const take = (store: Store, word: Word): boolean => {
   const { live } = store.get()
   if ('retryAt' in word) store.set(word)
@@ -28,7 +31,7 @@ const take = (store: Store, word: Word): boolean => {
   return true
 }
 
-/** Queues for the lock, and reads the stream while it has it. */
+/** Queues for the cross-tab lock, and reads the stream while holding it. */
 const createTurns = (read: (signal: AbortSignal) => Promise<void>) => {
   let mine: AbortController | null = null
   let isReading = false
@@ -51,13 +54,17 @@ const createTurns = (read: (signal: AbortSignal) => Promise<void>) => {
   return { queue, leave, isQueued: () => mine !== null, isReading: () => isReading }
 }
 
-/** One stream for each browser: the tab with the lock reads it, and passes each word on to the others. */
+/**
+ * Shares one stream per browser: the tab that holds the lock reads it and broadcasts each update to the other
+ * tabs.
+ */
 export const shareLive = (store: Store, api: Api): Shared => {
   const [channel, nudges] = [new BroadcastChannel(NAME), new EventTarget()]
   const post = (message: Message): void => channel.postMessage(message)
   const tell = (word: Word): void => (take(store, word), post(word))
   const end = new AbortController()
-  // Each tab gets its first picture itself: that is quicker than to learn whether another one reads.
+  // Each tab fetches its first overview itself, which is faster than finding out whether another tab is
+  // reading the stream.
   const first = api
     .call('live.read', {})
     .then(

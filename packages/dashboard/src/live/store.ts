@@ -1,40 +1,41 @@
 import type { Live, Session } from '@drover/protocol'
 
-/** A moment by both clocks of this device: one may be set, the other may stand still while it sleeps. */
+/**
+ * A point in time on both device clocks. The wall clock can be adjusted, and the monotonic clock can pause
+ * during sleep.
+ */
 export type Stamp = { readonly wall: number; readonly steady: number }
 
-/** All that screens are drawn from. */
+/** The state from which all screens are rendered. */
 export type State = {
   readonly url: string
-  /** Absent: not known yet. Null: signed out. */
+  /** Undefined until known, and null when signed out. */
   readonly session?: Session | null
-  /** Why a link didn't sign in. */
+  /** The error from a failed sign-in link. */
   readonly linkFault?: string
   readonly live: Live | null
-  /** When the last word of the coordinator came. */
+  /** When the last update from the coordinator arrived. */
   readonly heard: Stamp
-  /** Where the stream is lost: when it is tried again, by this device's clock. */
+  /** The time of the next reconnect attempt on this device's clock, or null while the stream is connected. */
   readonly retryAt: number | null
 }
 
-/** For so many ms there may be no word before the picture counts as old. */
+/** The overview counts as stale after this long without an update. */
 export const STALE_MS = 40_000
 
-/** Now. */
 export const stamp = (): Stamp => ({ wall: Date.now(), steady: performance.now() })
 
-/** How many ms ago that was. */
 export const ageOf = ({ wall, steady }: Stamp): number =>
   Math.max(Date.now() - wall, performance.now() - steady)
 
-/** The state of a tab, and who wants to know of its changes. */
+/** A tab's observable state. */
 export type Store = {
   readonly get: () => State
   readonly set: (change: Partial<State>) => void
   readonly watch: (watcher: () => void) => () => void
 }
 
-/** One that knows nothing but its address. */
+/** Creates a store that initially holds only the URL. */
 export const createStore = (url: string): Store => {
   let state: State = { url, live: null, heard: stamp(), retryAt: null }
   const watchers = new Set<() => void>()

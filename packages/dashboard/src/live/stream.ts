@@ -3,10 +3,10 @@ import { changesIn } from '@drover/protocol/say'
 import { type Api, Refusal } from './api.ts'
 import { ageOf, STALE_MS, stamp } from './store.ts'
 
-/** What the tab that reads the stream tells all tabs, itself too. */
+/** An update that the reading tab publishes to all tabs, including itself. */
 export type Word = { readonly picture: Live } | { readonly change: LiveChange } | { readonly retryAt: number }
 
-/** What reading the stream needs. `nudges` has the event `nudge` when it is worth trying again at once. */
+/** Options for reading the overview stream. A `nudge` event on `nudges` triggers an immediate retry. */
 export type Reading = {
   readonly api: Api
   readonly seq: () => number | null
@@ -18,8 +18,8 @@ export type Reading = {
 const LONGEST_PAUSE_MS = 30_000
 
 /**
- * Reads until the stream ends or falls silent: after a sleep or on another network nothing says that it is
- * dead.
+ * Reads until the stream ends or goes quiet. A watchdog is needed because the browser reports no error for a
+ * connection that died during sleep or a network change.
  */
 const readOnce = async (
   { api, seq, tell, signal }: Reading,
@@ -53,7 +53,7 @@ const pause = ({ nudges, signal }: Reading, ms: number): Promise<void> =>
     nudges.addEventListener('nudge', () => resolve(), { signal: over })
   })
 
-/** Keeps the picture up until the signal, with growing pauses while the coordinator is away. */
+/** Keeps the overview up to date until the signal aborts, reconnecting with exponential backoff. */
 export const readStream = async (reading: Reading): Promise<void> => {
   let [failures, isAfresh] = [0, false]
   while (!reading.signal.aborted) {

@@ -11,16 +11,15 @@ type Props<K extends Called> = {
   readonly route: K
   readonly ask: RouteAsk<K>
   readonly children: ComponentChildren
-  /** Without it, the answer is a plan, and that is opened. */
+  /** If omitted, the response must be a plan, and the button navigates to it. */
   readonly onDone?: (answer: RouteAnswer<K>) => void
-  /** True where the screen says why itself. */
+  /** Return true if the screen displays the error itself. */
   readonly onRefused?: (refusal: Refusal) => boolean
-  /** Why it can't be pressed yet. */
+  /** The reason that the button is disabled, or false if it is enabled. */
   readonly whyNot?: string | false
   readonly first?: boolean
 }
 
-/** Whether whoever is signed in has a right. */
 export const useRight = (right: Right): boolean => hasRight(usePage().session.role, right)
 
 const UNANSWERED =
@@ -29,7 +28,10 @@ const UNANSWERED =
 const wordsOf = ({ status, message, problem: { remedy = '' } }: Refusal): string =>
   status === 0 ? UNANSWERED : `${asSentence(capital(message))} ${remedy}`
 
-/** A button that calls the API once, and says what came back; none for who hasn't the right. */
+/**
+ * A button that makes one idempotent API call and shows any error. It is hidden from users who lack the
+ * route's permission.
+ */
 export const Act = <K extends Called>({
   route,
   ask,

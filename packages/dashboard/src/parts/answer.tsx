@@ -14,7 +14,7 @@ type Props = {
   readonly children?: ComponentChildren
 }
 
-/** The sentence of a screen, and what belongs to it. */
+/** A screen's one-sentence headline, with its detail lines and actions. */
 export const Sentence = ({ mark = null, sentence, lines = [], children }: Props) => (
   <section class="answer">
     <div>
@@ -32,7 +32,7 @@ export const Sentence = ({ mark = null, sentence, lines = [], children }: Props)
   </section>
 )
 
-/** The same; while the picture is old, as what was so then. */
+/** A headline that is shown as a timestamped past state while the overview is stale. */
 export const Answer = (props: Props) => {
   const { isStale, live } = usePage()
   return isStale ? (
@@ -49,7 +49,7 @@ export const Answer = (props: Props) => {
   )
 }
 
-/** All that is going on in a cluster, or in all. */
+/** Returns the status summaries of one cluster, or of all clusters. */
 export const useGoingOn = (cluster?: string): readonly [Told, ...Told[]] => {
   const { live, now } = usePage()
   const remedy = useRemedy(
@@ -68,7 +68,7 @@ const LinkOn = ({ to, as }: Pick<Told, 'to'> & { readonly as?: string }) =>
 
 const MOST = 8
 
-/** The first of them as the sentence, the others below it. */
+/** Shows the first summary as the headline and lists the others below it. */
 export const GoingOn = ({
   all: [first, ...rest],
   children,
@@ -114,7 +114,7 @@ export const GoingOn = ({
   )
 }
 
-/** Stands for a screen whose answer hasn't come. */
+/** A placeholder for a screen whose data is still loading or failed to load. */
 export const Missing = ({ refusal }: { readonly refusal: Refusal | null }) => {
   if (refusal === null || refusal.status === 0)
     return (
@@ -130,7 +130,7 @@ export const Missing = ({ refusal }: { readonly refusal: Refusal | null }) => {
   )
 }
 
-/** After a fault of the coordinator, or of the page. */
+/** Shown after an internal error in the coordinator or the page. */
 export const Broken = ({ id }: { readonly id: string }) => (
   <Sentence mark="lost" sentence="Something went wrong on this page." lines={[`For a report: \`${id}\``]}>
     <p class="does">
@@ -139,7 +139,7 @@ export const Broken = ({ id }: { readonly id: string }) => (
   </Sentence>
 )
 
-/** Says that the picture is old, and what to do. */
+/** Warns that the overview is stale and explains what to do. */
 export const Stale = ({ ageMs, retryAt }: { readonly ageMs: number; readonly retryAt: number | null }) => {
   const { live, tryNow } = usePage()
   const who = navigator.onLine ? "The coordinator hasn't responded" : 'This device has been offline'

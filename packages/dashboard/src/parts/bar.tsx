@@ -6,7 +6,6 @@ import { Choice } from './field.tsx'
 import { Find } from './find.tsx'
 import { Time } from './text.tsx'
 
-/** Where the theme that somebody chose is kept. */
 export const THEME = 'drover-theme'
 
 const Account = () => {
@@ -33,7 +32,9 @@ const Account = () => {
   )
 }
 
-/** Its content is made when it is opened: a browser takes long over its first select. */
+/**
+ * The content is rendered only when the menu opens, because browsers are slow to create their first <select>.
+ */
 const Menu = () => {
   const [isOpen, setOpen] = useState(false)
   return (
@@ -44,7 +45,7 @@ const Menu = () => {
   )
 }
 
-/** Each as its path and its words; null: a slash. */
+/** A link as [path, label], or null for a separator. */
 type Step = readonly [string, string] | null
 
 const usePath = (): readonly Step[] => {
@@ -72,7 +73,7 @@ const usePath = (): readonly Step[] => {
   return [...within(cluster), ...screens, [`/log?cluster=${cluster}`, 'Log']]
 }
 
-/** Where somebody is, how old the picture is, and who they are. */
+/** The top bar: breadcrumbs, search, connection status and the account menu. */
 export const Bar = () => {
   const { isStale, live } = usePage()
   const steps: readonly Step[] = [['/', 'Fleet'], ...usePath()]

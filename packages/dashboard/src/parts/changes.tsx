@@ -4,13 +4,13 @@ import { Part } from './part.tsx'
 import { Table } from './table.tsx'
 import { Time } from './text.tsx'
 
-/** What a plan does, to go on from «this plan». */
+/** Lists a plan's actions as a phrase that can follow "This plan". */
 export const doesOf = ({ does }: Outline): string => listed(does.map(render))
 
 const endOf = ({ run }: Outline): string =>
   run?.state === 'done' ? span((run.endedAt ?? 0) - run.startedAt) : String(run?.state)
 
-/** Plans that were approved, the newest first; nothing where there are none. */
+/** Lists approved plans, newest first. Renders nothing if there are none. */
 export const Changes = ({
   title,
   plans,

@@ -1,6 +1,5 @@
 import { useState } from 'preact/hooks'
 
-/** A line to copy. */
 export const Command = ({ text }: { readonly text: string }) => {
   const [copied, setCopied] = useState('')
   return (

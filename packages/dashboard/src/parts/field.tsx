@@ -1,18 +1,17 @@
 import { useState } from 'preact/hooks'
 
-/** What somebody has typed or chosen, as the attributes of its field. */
+/** The props of a controlled input. */
 export type Field = {
   readonly value: string
   readonly onInput: (event: { readonly currentTarget: { readonly value: string } }) => void
 }
 
-/** See {@link Field}. */
 export const useField = (first = ''): Field => {
   const [value, setValue] = useState(first)
   return { value, onInput: ({ currentTarget }) => setValue(currentTarget.value) }
 }
 
-/** One of a few, each as its value and its words. */
+/** A labelled drop-down whose options are given as a map from value to label. */
 export const Choice = ({
   label,
   field,
@@ -32,7 +31,6 @@ export const Choice = ({
   </label>
 )
 
-/** A box to tick. */
 export const Tick = ({
   is,
   set,

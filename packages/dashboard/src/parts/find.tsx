@@ -3,10 +3,10 @@ import { byName } from '@drover/protocol/say'
 import { usePage } from '../live/page.ts'
 
 const MOST = 8
-/** Preact's types only know this role with a datalist. */
+/** Preact's types allow this role only together with a datalist. */
 const COMBOBOX = { role: 'combobox' }
 
-/** Finds a host or a cluster by a part of its name or address. */
+/** Finds a host or cluster by part of its name or address. */
 export const Find = () => {
   const { live, go } = usePage()
   const [[typed, at], set] = useState<readonly [string, number]>(['', 0])

@@ -6,7 +6,10 @@ import { Text } from './text.tsx'
 
 type Found = LiveCluster['findings']
 
-/** Findings of these levels as sentences, alike ones together, each with what to do. */
+/**
+ * Returns a function that formats the findings of the given levels. Similar findings are grouped, and each
+ * text includes its remedy.
+ */
 export const useFindings = (
   findings: Found,
 ): ((...levels: readonly Found[number]['level'][]) => readonly string[]) => {
@@ -27,7 +30,6 @@ const MARKS = [
   ['note', null],
 ] as const
 
-/** A list of them. */
 export const Findings = ({ findings }: { readonly findings: Found }) => {
   const textsOf = useFindings(findings)
   return (

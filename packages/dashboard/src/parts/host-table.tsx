@@ -6,10 +6,10 @@ import { hardwareOf, size, type Status, statusOf } from '../words.ts'
 import { Mark } from './mark.tsx'
 import { type Row, Table } from './table.tsx'
 
-/** Above so many rows, idle agents are one. */
+/** Idle agents are collapsed when the table has more rows than this. */
 const MOST = 12
 const COLUMNS = [['Host'], ['Role'], ['Address'], ['Hardware'], ['Free disk'], ['Status']] as const
-/** A status of more letters than this takes the room of hardware and disk. */
+/** A status longer than `from` characters replaces the hardware and disk columns. */
 const WORDY = { from: 40, columns: [['Host'], ['Role'], ['Address'], ['Status', 3]] } as const
 
 const rowOf = (
@@ -30,7 +30,7 @@ const rowOf = (
   ],
 })
 
-/** Hosts: those that aren't idle, then servers, then agents. `isWhole`: none is folded away. */
+/** Lists hosts: those that aren't idle first, then servers, then agents. `isWhole` disables collapsing. */
 export const HostTable = ({
   hosts,
   isWhole = false,

@@ -4,7 +4,7 @@ import { lanes } from '../lanes.ts'
 import { usePage } from '../live/page.ts'
 import { timeOfDay } from '../words.ts'
 
-/** How many servers the cluster can lose now, and how that changes by a step that is still to come. */
+/** Describes how many servers the cluster can lose now, and how a later step will change that. */
 const levelOf = (lines: readonly StepLine[]): string | null => {
   const changes = lines.filter(({ after }) => after !== null && after.tolerates !== after.toleratedBefore)
   const [next, last] = [changes.find(({ done, steps }) => done < steps)?.after, changes.at(-1)?.after]
@@ -12,7 +12,7 @@ const levelOf = (lines: readonly StepLine[]): string | null => {
   return last ? canLose(last.tolerates) : null
 }
 
-/** What each host of a run did, by the clock. */
+/** A timeline of each host's steps during a run. */
 export const Lanes = ({ run, lines }: { readonly run: RunShown; readonly lines: readonly StepLine[] }) => {
   const { now } = usePage()
   const end = run.endedAt ?? now

@@ -15,7 +15,7 @@ const SHAPES: Readonly<Record<Shape, () => JSX.Element>> = {
   silent: () => <circle {...RING} stroke-dasharray="1.9 1.437" />,
 }
 
-/** The shape of a state; its words stand beside it. */
+/** The icon for a status. It is hidden from screen readers, because the status text is next to it. */
 export const Mark = ({ is }: { readonly is: Shape | null }) =>
   is && (
     <svg class={`mark ${is}`} aria-hidden="true" viewBox="0 0 12 12" stroke-width="1.5">

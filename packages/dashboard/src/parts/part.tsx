@@ -7,7 +7,7 @@ type Props = {
   readonly children: ComponentChildren
 }
 
-/** Its name on the left, with how old its content is; that on the right. */
+/** A page section, with the title and the age of the data on the left and the content on the right. */
 export const Part = ({ title, age, children }: Props) => (
   <section>
     <h2>
@@ -22,7 +22,7 @@ export const Part = ({ title, age, children }: Props) => (
   </section>
 )
 
-/** Names and values; those without a value are left out. */
+/** Lists name-value pairs, omitting those without a value. */
 export const Facts = ({ facts }: { readonly facts: readonly (readonly [string, ComponentChildren])[] }) => (
   <dl>
     {facts.map(

@@ -6,7 +6,7 @@ import { statusOf } from '../words.ts'
 import { Text } from './text.tsx'
 import { useSlide } from './use-slide.ts'
 
-/** The servers of a cluster in a table: a small bar for each. */
+/** A compact quorum indicator for table cells, with one small bar per server. */
 export const Votes = ({ of, up }: { readonly of: number; readonly up: number }) => (
   <span class="votes" aria-hidden="true">
     {Array.from({ length: of }, (_, at) => (
@@ -57,7 +57,7 @@ const Brackets = ({ cluster, spare }: { readonly cluster: LiveCluster; readonly 
   )
 }
 
-/** Who holds the data; pressing a server says what would happen without it. */
+/** Shows the cluster's etcd members. Pressing a server explains what would happen if it failed. */
 export const Quorum = ({ cluster, servers, details }: Props) => {
   const { place, url, go } = usePage()
   const all = servers.filter(({ k3s }) => k3s !== null).toSorted((a, b) => byName(a.name, b.name))

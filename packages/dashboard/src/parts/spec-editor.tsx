@@ -11,11 +11,11 @@ type Props = {
   readonly spec: Pick<SpecText, 'text' | 'files'>
   readonly cluster?: string
   readonly adopts?: boolean
-  /** Names that the spec must not have. */
+  /** Cluster names that are already in use. */
   readonly taken?: readonly string[]
 }
 
-/** A spec that can be edited and planned; errors lead to their line. */
+/** An editor from which a spec can be planned. Each validation error links to its line. */
 export const SpecEditor = ({ spec, cluster, adopts = false, taken }: Props) => {
   const [text, field, mayEdit] = [useField(spec.text), useRef<HTMLTextAreaElement>(null), useRight('operate')]
   const [faults, setFaults] = useState<readonly Fault[]>([])

@@ -89,7 +89,9 @@ const afterOf = ({ after }: StepLine) =>
 
 const ORDER: readonly Shape[] = ['lost', 'work', 'next', 'done']
 
-/** The steps of a plan; of its run, what is running first, then what is next, then what is done. */
+/**
+ * Lists the steps of a plan. For a run, running steps come first, then upcoming steps, then finished ones.
+ */
 export const Steps = ({ lines, isRun }: { readonly lines: readonly StepLine[]; readonly isRun: boolean }) => {
   const { now } = usePage()
   const all = lines.map((line, at) => ({ line, at: String(at + 1), mark: isRun ? markOf(line) : null }))

@@ -1,7 +1,7 @@
 import type { ComponentChildren, VNode } from 'preact'
 import { useRef } from 'preact/hooks'
 
-/** A row: `cells` is only called where `from` differs from the last time, if that is given. */
+/** A table row. If `from` is given, `cells` is called again only when one of those dependencies changes. */
 export type Row = {
   readonly key: string
   readonly cells: () => readonly ComponentChildren[]
@@ -10,7 +10,7 @@ export type Row = {
 }
 
 type Props = {
-  /** Each with its head, and how many sixths it takes. */
+  /** Each column's heading, and its width in sixths of the table. */
   readonly columns: readonly (readonly [name: string, sixths?: number])[]
   readonly rows: readonly Row[]
   readonly isHeadHidden?: boolean
@@ -50,8 +50,8 @@ const keepFocused = (drawn: Drawn[], before: ReadonlyMap<string, Drawn>, body: E
 }
 
 /**
- * Rows, with the roles that a narrow screen takes away. One that goes while it has the focus stays, struck
- * through.
+ * A table with explicit ARIA roles, because the narrow-screen layout removes the implicit ones. A row that is
+ * removed while focused stays visible, struck through.
  */
 export const Table = ({ columns, rows, isHeadHidden = false, kind }: Props) => {
   const [body, known] = [useRef<HTMLTableSectionElement>(null), useRef(new Map<string, Drawn>())]

@@ -8,12 +8,12 @@ const piece = (text: string, at: number): ComponentChildren => {
   return text.startsWith('`') ? <code>{text.slice(1, -1)}</code> : <span class="n">{text}</span>
 }
 
-/** A sentence in which commands are set apart, and short names don't break at their dashes. */
+/** Renders backquoted commands as code, and stops short names from wrapping at their hyphens. */
 export const Text = ({ children }: { readonly children: string }) => (
   <>{children.split(/(`[^`]+`|(?<![\w-])\w{1,12}-\w{1,8}(?![\w-]))/).map(piece)}</>
 )
 
-/** A moment, or how long ago it was. */
+/** Shows a timestamp as a clock time or as "… ago". */
 export const Time = ({
   at,
   as = 'clock',
@@ -29,7 +29,7 @@ export const Time = ({
   )
 }
 
-/** Hosts by name, as links; of more than four the first three, and a link to all. */
+/** Links to hosts by name. With more than four hosts, shows the first three and a link to the full list. */
 export const Names = ({ hosts, all }: { readonly hosts: readonly string[]; readonly all: string }) => {
   const shown = hosts.toSorted(byName).slice(0, hosts.length > 4 ? 3 : 4)
   return (

@@ -2,7 +2,10 @@ import { useLayoutEffect, useRef } from 'preact/hooks'
 
 const MS = 120
 
-/** For an element whose buttons slide to their new places whenever `cause` changes, unless motion is unwanted. */
+/**
+ * Returns a ref for an element whose buttons slide to their new positions when `cause` changes. Respects
+ * prefers-reduced-motion.
+ */
 export const useSlide = (cause: unknown) => {
   const [parent, places] = [useRef<HTMLDivElement>(null), useRef(new WeakMap<Element, number>()).current]
   useLayoutEffect(() => {

@@ -79,7 +79,7 @@ const NewLine = ({
   )
 }
 
-/** How a machine becomes a host. */
+/** The screen that creates a join command and lists the hosts that enrol with it. */
 export const Add = () => {
   const [{ live, now }, [line, setLine], mayAdd] = [
     usePage(),

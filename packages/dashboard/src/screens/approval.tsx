@@ -10,7 +10,7 @@ import { Tick, useField } from '../parts/field.tsx'
 import { Findings, useFindings } from '../parts/findings.tsx'
 import { capital, moment } from '../words.ts'
 
-/** A plan that nobody has approved; `again` asks what has become of it. */
+/** A plan that is not approved yet. `again` refetches its state. */
 export type Planned = {
   readonly plan: ForecastShown
   readonly outline: Outline
@@ -25,7 +25,7 @@ const sentenceOf = (outline: Outline): string => {
   return `This plan ${doesOf(outline)}${so}.`
 }
 
-/** What stops meanwhile, and what can't be undone. */
+/** Lists the plan's service interruptions and irreversible steps. */
 const risksOf = ({ plan, lines }: Planned) => [
   ...plan.findings.flatMap(({ said }) => (said.code === 'finding.to-etcd' ? [said] : [])),
   ...stepRisks(lines),
@@ -130,7 +130,7 @@ const whyOver = ({ state, cluster }: Outline, stale: string | null): readonly st
     : ['This plan is out of date.', `${asSentence(capital(stale))} Nothing was done.`]
 }
 
-/** What a plan would do, and the one place to approve it. */
+/** Shows what a plan would do. This is the only place on the page where a plan can be approved. */
 export const Approval = (planned: Planned) => {
   const [{ plan, outline }, [stale, setStale]] = [planned, useState<string | null>(null)]
   const [sentence, ...why] = whyOver(outline, stale) ?? []

@@ -67,7 +67,7 @@ const Addons = ({ details }: { readonly details: Details | null }) =>
     </Part>
   )
 
-/** Can I lose a server, and what is going on there. */
+/** The cluster screen: fault tolerance and current activity. */
 export const Cluster = ({ cluster }: { readonly cluster: LiveCluster }) => {
   const page = usePage()
   const hosts = page.live.hosts.filter((host) => host.cluster === cluster.name)

@@ -141,7 +141,10 @@ const Below = ({ told }: { readonly told: readonly Told[] }) => {
   )
 }
 
-/** Do I have to do anything, and where. The first sentence doesn't wait for the tables below it. */
+/**
+ * The home screen, which shows what needs attention and where. The headline renders first, without waiting
+ * for the tables below it.
+ */
 export const Fleet = () => {
   const page = usePage()
   const [{ clusters, hosts }, told, mayAdd] = [page.live, useGoingOn(), useRight('operate')]

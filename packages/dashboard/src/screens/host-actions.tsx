@@ -6,7 +6,7 @@ import { Choice, Tick, useField } from '../parts/field.tsx'
 
 type Props = { readonly host: LiveHost }
 
-/** Plans to put another host in the place of one that is gone. */
+/** Creates a plan to replace a lost host with another one. */
 export const Replace = ({ host: { name } }: Props) => {
   const [{ live }, other, mayAct] = [usePage(), useField(), useRight('operate')]
   const free = live.hosts.filter(
@@ -50,7 +50,7 @@ const Remove = ({ host: { name } }: Props) => {
   )
 }
 
-/** What can be done with a host as it is. */
+/** The actions available for a host in its current state. */
 export const HostActions = ({ host }: Props) => {
   const { name, state, cluster, silentSince, findings } = host
   const isHeld = findings.some(({ code }) => code === 'host.clone' || code === 'host.rolled-back')

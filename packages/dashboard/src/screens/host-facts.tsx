@@ -85,7 +85,7 @@ const Network = ({
   )
 }
 
-/** All that is known of a host, and how old it is. */
+/** Shows everything that is known about a host, with the age of each section. */
 export const HostFacts = (props: Props) => {
   const { enrolledAt, address, fingerprint, agentVersion, labels } = props.details
   return (

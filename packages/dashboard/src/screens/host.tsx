@@ -60,7 +60,7 @@ const partIn = (cluster: Cluster | null, { name }: LiveHost): readonly string[] 
   ]
 }
 
-/** How this host is doing, and what if it died. */
+/** The host screen: the host's status, and what would happen if it failed. */
 export const Host = ({ host }: { readonly host: LiveHost }) => {
   const page = usePage()
   const own = page.live.clusters.find(({ name }) => name === host.cluster)

@@ -19,7 +19,7 @@ const differing = ({ live: { hosts }, now }: Page, key: string | null): readonly
     : hosts.filter(is)
 }
 
-/** The plain list behind every number of hosts. */
+/** The filterable host list that every host count on the page links to. */
 export const Hosts = () => {
   const page = usePage()
   const { cluster, differs = null, via, q = '' } = Object.fromEntries(page.place.query)

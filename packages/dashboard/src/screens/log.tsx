@@ -55,7 +55,7 @@ const Entries = ({ by }: { readonly by: (typeof TABS)[number][0] }) => {
   const { place, url, now } = usePage()
   const { cluster, host } = Object.fromEntries(place.query)
   const query = { cluster, host, by: by === 'both' ? undefined : by }
-  // Once somebody reads further back, the list stands still.
+  // Once the user loads earlier entries, the list stops refreshing.
   const [longer, setLonger] = useState<Read | null>(null)
   const newest = useAnswer('audit.log', { query }, longer === null && Math.floor(now / 5_000))
   const read = longer ?? newest.value
@@ -100,7 +100,6 @@ const Entries = ({ by }: { readonly by: (typeof TABS)[number][0] }) => {
   )
 }
 
-/** Who did what. */
 export const Log = () => {
   const { place, url } = usePage()
   const [by] = TABS.find(([key]) => key === place.query.get('by')) ?? TABS[0]

@@ -49,7 +49,10 @@ const Adopt = ({ taken, onSpec }: AdoptProps) => {
   )
 }
 
-/** A spec to start from, or that of a plan which couldn't be approved. */
+/**
+ * The editor for a new cluster's spec. It starts from a template, or from the spec of a plan that couldn't be
+ * approved.
+ */
 export const NewCluster = () => {
   const { live, place } = usePage()
   const id = place.query.get('plan')

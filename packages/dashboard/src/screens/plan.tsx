@@ -80,7 +80,7 @@ const Unapproved = (given: Omit<Planned, 'lines'>) => {
   )
 }
 
-/** How far a step is, is not in the live picture: so often, in ms, an open run is read all the same. */
+/** Step progress is not part of the overview stream, so an active run is also polled at this interval. */
 const AT_LEAST = 3_000
 
 const Running = ({ plan, outline, id }: Pick<Planned, 'plan' | 'outline'> & { readonly id: string }) => {
@@ -106,7 +106,7 @@ const Running = ({ plan, outline, id }: Pick<Planned, 'plan' | 'outline'> & { re
   )
 }
 
-/** What would happen; once approved, how far along it is. */
+/** The plan screen: a preview before approval, and the run's progress afterwards. */
 export const Plan = () => {
   const { place, live } = usePage()
   const [params, { pending, run } = {}] = [

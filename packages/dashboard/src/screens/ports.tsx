@@ -107,7 +107,7 @@ const Paths = ({ ports: { cluster } }: Props) => {
   )
 }
 
-/** Who can reach what. */
+/** The screen that shows which sources can reach which ports of a cluster. */
 export const Ports = ({ cluster }: { readonly cluster: LiveCluster }) => {
   const { value: ports, refusal } = useAnswer(
     'cluster.ports',

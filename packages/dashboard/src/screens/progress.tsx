@@ -109,7 +109,7 @@ const Buttons = ({ run: { id, state, said }, again }: Props) => {
   )
 }
 
-/** How far a run is, and what can be done about it. */
+/** Shows a run's progress, with buttons to pause, resume, retry or stop it. */
 export const Progress = (props: Props) => {
   const [{ now }, { run }] = [usePage(), props]
   const remedy = useRemedy([run])

@@ -70,7 +70,10 @@ const Chosen = () => {
   return own ? <Own cluster={own} /> : <Unknown what="cluster" name={cluster} all={clusters} />
 }
 
-/** The screen of the address; a fault in it leaves the bar standing. */
+/**
+ * Renders the screen for the current URL inside an error boundary, so that the navigation bar survives a
+ * crash.
+ */
 export const Screen = () => {
   const [error] = useErrorBoundary() as [Error | undefined, unknown]
   return error === undefined ? <Chosen /> : <Broken id={error.message} />

@@ -2,7 +2,7 @@ import { Sentence } from '../parts/answer.tsx'
 import { Command } from '../parts/command.tsx'
 import { capital } from '../words.ts'
 
-/** How I get in. */
+/** Explains how to sign in with `drover open`. */
 export const SignIn = ({ fault }: { readonly fault: string }) => (
   <Sentence
     mark={fault === '' ? null : 'lost'}

@@ -21,7 +21,7 @@ const placesOf = ({ hosts, copied }: RestorePoint): readonly string[] => [
   ...(copied ? ['the coordinator'] : []),
 ]
 
-/** What it was taken for, by its name. */
+/** Derives what triggered a snapshot from its name. */
 const triggerOf = (name: string): string =>
   name.startsWith('sched-') ? 'schedule' : name.replace(/^before-(v[\d.]+|[a-z]+)-.*/, 'before $1')
 
@@ -100,7 +100,9 @@ const sentenceOf = (
   } as const
 }
 
-/** What a restore may be told beside its snapshot: that servers are gone, and that k3s goes back too. */
+/**
+ * Form state for the restore options: continuing without lost servers, and rolling back the k3s version too.
+ */
 const useHow = ({ name }: LiveCluster, points: readonly RestorePoint[]) => {
   const [{ live, now }, [areGone, setGone], [withK3s, setWithK3s], onto] = [
     usePage(),
@@ -138,7 +140,7 @@ const useHow = ({ name }: LiveCluster, points: readonly RestorePoint[]) => {
   return { how, fields: useRight('admin') ? fields : [] }
 }
 
-/** What I would lose if I had to restore. */
+/** The snapshots screen: a cluster's restore points, and how much data a restore would lose. */
 export const Snapshots = ({ cluster }: Props) => {
   const page = usePage()
   const { value, again } = useAnswer(

@@ -64,7 +64,7 @@ const sentenceOf = ({ name, run, differs, waits }: LiveCluster) => {
   } as const
 }
 
-/** What was asked for, and what changing it would do. */
+/** The screen for viewing and editing a cluster's spec. */
 export const Spec = ({ cluster }: Props) => {
   const { name, run } = cluster
   const [spec, mayPlan] = [useAnswer('cluster.spec', { params: { name } }), useRight('operate')]

@@ -1,6 +1,6 @@
 import type { ErrorEntry } from './entry.ts'
 
-/** What can go wrong with who gets in: the firewall of a host, and the kubeconfig. */
+/** Firewall and kubeconfig errors. */
 export const ACCESS_ERRORS = {
   'firewall.backend': {
     status: 409,

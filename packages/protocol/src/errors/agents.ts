@@ -1,6 +1,6 @@
 import type { ErrorEntry } from './entry.ts'
 
-/** Why an agent isn't let in, or refuses an order. */
+/** Errors for a failed enrolment, or for an order that an agent rejects. */
 export const AGENT_ERRORS = {
   'enrol.token': {
     status: 403,

@@ -1,6 +1,6 @@
 import type { ErrorEntry } from './entry.ts'
 
-/** What is wrong with a request to the API, or forbids it now. */
+/** Errors for API requests that are invalid or not allowed in the current state. */
 export const API_ERRORS = {
   'request.invalid': {
     status: 400,

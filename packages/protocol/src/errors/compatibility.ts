@@ -1,6 +1,6 @@
 import type { ErrorEntry } from './entry.ts'
 
-/** What can go wrong between an older client and this coordinator. */
+/** Errors caused by a client that is older than the coordinator. */
 export const COMPATIBILITY_ERRORS = {
   'request.level': {
     status: 400,

@@ -1,6 +1,9 @@
-/** What a code stands for; `retryable`: the same may work later without a change. */
+/**
+ * The description of an error code. `retryable` means that the same operation may succeed later without any
+ * change.
+ */
 export type ErrorEntry = {
-  /** Of the answer that the API gives. */
+  /** The HTTP status of the API response. */
   readonly status: number
   readonly retryable: boolean
   readonly cause: string

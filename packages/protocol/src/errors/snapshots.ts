@@ -1,6 +1,6 @@
 import type { ErrorEntry } from './entry.ts'
 
-/** What can go wrong with snapshots, their copies and their schedules. */
+/** Errors for snapshots, backups and snapshot schedules. */
 export const SNAPSHOT_ERRORS = {
   'snapshot.none': {
     status: 409,

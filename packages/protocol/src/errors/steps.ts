@@ -1,6 +1,6 @@
 import type { ErrorEntry } from './entry.ts'
 
-/** How steps fail that install, join, change and remove k3s. */
+/** Errors from the steps that install, join, reconfigure and remove k3s. */
 export const STEP_ERRORS = {
   'step.indeterminate': {
     status: 500,

@@ -2,7 +2,7 @@ import * as z from 'zod'
 import { Sha256Schema } from '../ids.ts'
 import { defineFact } from './define-fact.ts'
 
-/** `/usr/local/bin/k3s`, by what was installed and hashed; null: none. */
+/** The version and hash of the installed `/usr/local/bin/k3s`, or null if there is none. */
 export const binaryFact = defineFact({
   schema: z.lazy(() => z.strictObject({ version: z.string().max(64), sha256: Sha256Schema }).nullable()),
   bare: null,

@@ -3,8 +3,8 @@ import { HeldSchema } from '../rotation.ts'
 import { defineFact } from './define-fact.ts'
 
 /**
- * The text of our drop-in as it is on disk, the keys that a later drop-in takes over (key to file), and which
- * tokens and keys lie beside it.
+ * Drover's k3s config drop-in as it is on disk, the keys that later drop-ins override (key to file), and the
+ * host's credential generations.
  */
 export const configFact = defineFact({
   schema: z.lazy(() =>

@@ -2,9 +2,9 @@ import type * as z from 'zod'
 import type { Frozen } from '../frozen.ts'
 
 /**
- * A fact that an agent reads of its own host: its shape as it is told, its value on a host on which nothing
- * was done yet (which also stands for what an older agent does not tell), and what rules see of it: only what
- * an effect can name.
+ * Defines a fact that an agent reads from its own host. `schema` is the reported shape, and `bare` is the
+ * value on a fresh host, also used when an older agent doesn't report the fact. `view` reduces the value to
+ * what planner rules see and step effects can predict.
  */
 export type FactDefinition<T, V> = {
   readonly schema: z.ZodType<T>
@@ -12,11 +12,11 @@ export type FactDefinition<T, V> = {
   readonly view: (told: Frozen<T>) => V
 }
 
-/** A fact of which rules see all that is told. */
+/** Defines a fact whose full reported value is visible to planner rules. */
 export const defineFact = <T>(
   fact: Omit<FactDefinition<T, Frozen<T>>, 'view'>,
 ): FactDefinition<T, Frozen<T>> => Object.freeze({ ...fact, view: (told) => told })
 
-/** A fact of which rules see less than people. */
+/** Defines a fact of which planner rules see only a part. The rest is for display. */
 export const defineViewedFact = <T, V>(fact: FactDefinition<T, V>): FactDefinition<T, V> =>
   Object.freeze(fact)

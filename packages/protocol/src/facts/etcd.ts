@@ -35,12 +35,12 @@ const EtcdFactSchema = z.lazy(() =>
   }),
 )
 type Told = Frozen<z.infer<typeof EtcdFactSchema>>
-/** What a server tells of its etcd member. */
+/** The status that a server reports for its own etcd member. */
 export type EtcdFact = Told
 
 /**
- * What rules see of a host's member: `unhealthy` has a vote, but no leader or no health; `full` votes, but
- * takes no new data.
+ * The state of a host's etcd member as planner rules see it. `unhealthy` is a voter that has no leader or
+ * fails its health check. `full` still votes but accepts no new data.
  */
 export type EtcdMember = 'none' | 'learner' | 'voter' | 'unhealthy' | 'full'
 
@@ -51,15 +51,15 @@ const seen = (told: Told): EtcdMember => {
   return told.space?.full === true ? 'full' : 'unhealthy'
 }
 
-/** The etcd member on the host; null where there is none, or where it does not answer yet. */
+/** The host's etcd member, or null if there is none or it isn't responding yet. */
 export const etcdFact = defineViewedFact({
   schema: EtcdFactSchema.nullable(),
   bare: null,
   view: (told): EtcdMember => (told === null ? 'none' : seen(told)),
 })
 
-/** True for a member that gives its vote, also while etcd is full. */
+/** A member counts as voting even while etcd is out of space. */
 export const votes = (member: EtcdMember): boolean => member === 'voter' || member === 'full'
 
-/** True for a member that gives its vote, by what it told. */
+/** Returns true if a member is voting according to its own report. */
 export const saysItVotes = (told: Told | null): boolean => votes(etcdFact.view(told))

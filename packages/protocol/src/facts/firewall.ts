@@ -3,10 +3,9 @@ import { FRONT_END_NAMES } from '../firewall/front-ends.ts'
 import { DigestsSchema } from '../firewall/ruleset.ts'
 import { defineFact } from './define-fact.ts'
 
-/** An SSH session that came in to a host and is open now, by the addresses of both ends. */
+/** An open inbound SSH session, identified by its local and remote addresses. */
 export type SshSession = FirewallFact['ssh'][number]
 
-/** So many sessions a host tells at most. */
 export const MOST_SESSIONS = 64
 
 const FirewallFactSchema = z.lazy(() =>
@@ -54,12 +53,12 @@ const FirewallFactSchema = z.lazy(() =>
   }),
 )
 /**
- * How a host's firewall stands: what is in force for good, what is staged and still armed, and whether
- * anybody else is in charge.
+ * A host's firewall state: the committed rules, the staged rules whose rollback timer is still running, and
+ * any other active firewall.
  */
 export type FirewallFact = z.infer<typeof FirewallFactSchema>
 
-/** A host of which nothing else is known: nothing set, nobody in charge. */
+/** The firewall state of a fresh host: no rules and no other firewall. */
 export const NO_FIREWALL: FirewallFact = {
   active: null,
   staged: null,
@@ -70,11 +69,11 @@ export const NO_FIREWALL: FirewallFact = {
   repairs: 0,
 }
 
-/** Digests that no ruleset has: of rules that nobody could read. */
+/** Placeholder digests for rules that couldn't be read. They match no real ruleset. */
 export const UNKNOWN_DIGESTS: FirewallFact['active'] & object = {
   rules: '0'.repeat(64),
   members: '0'.repeat(64),
 }
 
-/** What is in force and what is on trial of Drover's own rules, and who else is in charge. */
+/** Drover's active and staged firewall rules on the host, and any other active firewall. */
 export const firewallFact = defineFact({ schema: FirewallFactSchema, bare: NO_FIREWALL })

@@ -20,8 +20,8 @@ import { trustFact } from './trust.ts'
 import { vipFact } from './vip.ts'
 
 /**
- * What an agent reads of its own host and rules plan by: the one list that wire, views, agent and tests
- * derive from.
+ * All facts that an agent reads from its own host for the planner. The wire format, views, agent and tests
+ * are all derived from this list.
  */
 export const HOST_FACTS = {
   binary: binaryFact,
@@ -45,32 +45,31 @@ export const HOST_FACTS = {
 } as const
 
 type Facts = typeof HOST_FACTS
-/** Name of a fact that a host's own agent reads. */
+/** The name of a fact that a host's agent reports about its own host. */
 export type OwnFactName = keyof Facts
-/** The value of each as it is told. */
+/** A host's facts as its agent reports them. */
 export type ToldFacts = { readonly [K in OwnFactName]: Frozen<z.infer<Facts[K]['schema']>> }
-/** The value of each as rules see it. */
+/** A host's self-reported facts as planner rules see them. */
 export type OwnFacts = { readonly [K in OwnFactName]: ReturnType<Facts[K]['view']> }
 
 const eachFact = (valueOf: (fact: Facts[OwnFactName], name: OwnFactName) => unknown): unknown =>
   Object.fromEntries(OWN_FACTS.map((name) => [name, valueOf(HOST_FACTS[name], name)]))
 
-/** Their names. */
 export const OWN_FACTS = Object.keys(HOST_FACTS) as readonly OwnFactName[]
-/** What a host on which nothing was done yet tells. */
+/** The facts that a fresh host reports. */
 export const BARE_TOLD = eachFact(({ bare }) => bare) as ToldFacts
 /**
- * The schema of each as it travels, made when it is asked for: what an agent of an older version does not
- * tell is as on a bare host.
+ * Builds the wire schema of each fact. A fact that an older agent doesn't report defaults to its value on a
+ * fresh host.
  */
 export const toldFactSchemas = () =>
   eachFact(({ schema, bare }) => (schema as z.ZodType).default(bare)) as {
     readonly [K in OwnFactName]: z.ZodDefault<Facts[K]['schema']>
   }
 
-/** What rules see of what a host told. */
+/** Reduces a host's reported facts to what planner rules see. */
 export const seenFacts = (told: ToldFacts): OwnFacts =>
   eachFact(({ view }, name) => (view as (value: unknown) => unknown)(told[name])) as OwnFacts
 
-/** What rules see of a host on which nothing was done yet. */
+/** The facts of a fresh host as planner rules see them. */
 export const BARE_FACTS = seenFacts(BARE_TOLD)

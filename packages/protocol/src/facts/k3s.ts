@@ -37,7 +37,7 @@ const K3sFactSchema = z.lazy(() =>
 
 type Told = Frozen<z.infer<typeof K3sFactSchema>>
 
-/** The unit without what only people read. */
+/** Drops the fields that are only for display. */
 const seen = ({
   role,
   state,
@@ -60,7 +60,7 @@ const seen = ({
   ...(certificates === undefined ? {} : { certificates }),
 })
 
-/** The k3s unit; null where there is none of ours. */
+/** The state of the k3s systemd unit, or null if Drover has not installed one. */
 export const k3sFact = defineViewedFact({
   schema: K3sFactSchema.nullable(),
   bare: null,

@@ -14,7 +14,7 @@ const ManifestFactSchema = z.lazy(() =>
   }),
 )
 
-/** Drover's own files in the folder from which a server applies manifests, by name, and what became of each. */
+/** The status of each Drover-managed file in a server's auto-deploy manifests folder, by name. */
 export const manifestsFact = defineFact({
   schema: z.lazy(() => z.record(NameSchema, ManifestFactSchema)),
   bare: {},

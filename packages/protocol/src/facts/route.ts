@@ -2,7 +2,7 @@ import * as z from 'zod'
 import { defineFact } from './define-fact.ts'
 
 /**
- * The IPv4 default route: `ours` where the only one is what Drover made; one that refuses (blackhole) is
- * `real` too.
+ * The host's IPv4 default route: `ours` if the only one is the route that Drover created. A blackhole route
+ * counts as `real`.
  */
 export const routeFact = defineFact({ schema: z.enum(['real', 'ours', 'none']), bare: 'real' })

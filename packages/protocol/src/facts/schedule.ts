@@ -12,7 +12,7 @@ const ScheduleFactSchema = z.lazy(() =>
   }),
 )
 
-/** The schedules that the host keeps; rules see their text alone. */
+/** The snapshot schedules stored on the host. Planner rules see only their text. */
 export const scheduleFact = defineViewedFact({
   schema: ScheduleFactSchema.nullable(),
   bare: null,

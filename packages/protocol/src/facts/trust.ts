@@ -3,8 +3,8 @@ import { Sha256Schema } from '../ids.ts'
 import { defineViewedFact } from './define-fact.ts'
 
 /**
- * Which CA the k3s of a host goes by; null where it has no tokens of ours. Rules don't see the hashes: the
- * coordinator holds what a host told against what its cluster's servers did.
+ * The CA that the host's k3s trusts, or null if the host has no tokens from Drover. Planner rules don't see
+ * the hashes: the coordinator compares them with those reported by the cluster's servers.
  */
 export const trustFact = defineViewedFact({
   schema: z.lazy(() =>

@@ -13,7 +13,7 @@ const VipFactSchema = z.lazy(() =>
   }),
 )
 
-/** The host's part in keeping the one address of the API. */
+/** The host's configuration and status for the Kubernetes API's virtual IP. */
 export const vipFact = defineFact({
   schema: VipFactSchema,
   bare: { text: null, holds: false, lacks: null },

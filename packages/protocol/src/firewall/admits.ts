@@ -3,7 +3,7 @@ import { canonicalAddress } from '../net/merge-cidrs.ts'
 import { portSpan } from './ports.ts'
 import type { Ruleset, Source } from './ruleset.ts'
 
-/** A new connection as it arrives on a guarded interface. */
+/** A new connection arriving on a guarded interface. */
 export type Arrival = { readonly from: string; readonly proto: 'tcp' | 'udp'; readonly port: number }
 
 const isFrom = (ruleset: Ruleset, source: Source, ip: string): boolean => {
@@ -21,7 +21,9 @@ const isFrom = (ruleset: Ruleset, source: Source, ip: string): boolean => {
   }
 }
 
-/** Whether a ruleset lets a new connection in: the paper check before anything is armed. */
+/**
+ * Evaluates whether a ruleset allows a new connection. This is used to check rules before they are applied.
+ */
 export const admits = (ruleset: Ruleset, { from, proto, port }: Arrival): boolean =>
   ruleset.admit.some((one) => {
     const named =

@@ -1,6 +1,9 @@
 import type { Ruleset } from './ruleset.ts'
 
-/** Rules of a small cluster: admins reach SSH and the API, nodes what k3s needs. */
+/**
+ * Firewall rules for a small cluster: admins can reach SSH and the API, and nodes can reach the ports that
+ * k3s needs.
+ */
 export const EXAMPLE_RULESET: Ruleset = {
   guarded: ['eth0'],
   nodes: ['10.0.0.11', '10.0.0.12'],

@@ -3,16 +3,21 @@ import { DroverError } from '../errors.ts'
 import { Sha256Schema } from '../ids.ts'
 import { type Members, membersDigest, MembersSchema, type Rules, type Ruleset } from './ruleset.ts'
 
-/** Members by their digest, with how many they are: what an approval holds. */
+/**
+ * Refers to a firewall member list by its digest and size. Approved plans store this instead of the full
+ * list.
+ */
 export const MembersRefSchema = z.strictObject({
   digest: Sha256Schema,
   nodes: z.int().min(0),
   servers: z.int().min(0),
 })
-/** See {@link MembersRefSchema}. */
 export type MembersRef = z.infer<typeof MembersRefSchema>
 
-/** How steps are told members: forecasts hold the digest alone, an order takes the list along. */
+/**
+ * The step params that identify the firewall members. Plans contain only the digest, and orders add the full
+ * list.
+ */
 export const MEMBER_PARAMS = {
   members: MembersRefSchema.describe('who belongs to the cluster, by digest: what was approved'),
   list: MembersSchema.optional().describe(
@@ -20,17 +25,15 @@ export const MEMBER_PARAMS = {
   ),
 } as const
 
-/** Members as steps are told them. */
 export type MemberParams = { readonly members: MembersRef; readonly list?: Members | undefined }
 
-/** Names members by their digest. */
 export const refOf = (members: Members): MembersRef => ({
   digest: membersDigest(members),
   nodes: members.nodes.length,
   servers: members.servers.length,
 })
 
-/** A ruleset as an order carries it. */
+/** Converts a ruleset to the params of a firewall order. */
 export const toldRuleset = ({
   nodes,
   servers,
@@ -41,8 +44,8 @@ export const toldRuleset = ({
 }
 
 /**
- * What is wrong with the list that an order carries: it has none, or another than the one that was approved;
- * null: nothing.
+ * Returns a message if an order's member list is missing or doesn't match the approved digest, otherwise
+ * null.
  */
 export const unlikeMembers = ({ members, list }: MemberParams): string | null => {
   if (list === undefined) return 'the order has no list of members'
@@ -51,7 +54,7 @@ export const unlikeMembers = ({ members, list }: MemberParams): string | null =>
     : "the list of members isn't the one that the order names"
 }
 
-/** The list that an order carries; throws firewall.other-members where it is not the one that was approved. */
+/** Returns an order's member list. Throws `firewall.other-members` if it is not the approved one. */
 export const listedMembers = (params: MemberParams): Members => {
   const wrong = unlikeMembers(params)
   if (params.list === undefined || wrong !== null)

@@ -1,9 +1,9 @@
-/** What the firewall keeps on a host. */
+/** The files, units and nftables table that Drover's firewall uses on a host. */
 export const FIREWALL = {
   table: 'inet drover',
   folder: '/etc/drover/firewall',
   active: '/etc/drover/firewall/active.json',
-  /** Names the front end that Drover has turned off. */
+  /** This file records which firewall (ufw or firewalld) Drover has disabled. */
   replaced: '/etc/drover/firewall/replaced',
   unit: 'drover-firewall',
   unitFile: '/etc/systemd/system/drover-firewall.service',

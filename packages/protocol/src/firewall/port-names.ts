@@ -3,8 +3,8 @@ import type { Ports } from './ports.ts'
 type Named = { readonly tcp?: readonly Ports[]; readonly udp?: readonly Ports[] }
 
 /**
- * Ports that the spec may call by a name. Those of Longhorn and the embedded registry are only needed where
- * pods reach each other outside of the pod network.
+ * Port groups that a spec can refer to by name. The Longhorn and embedded registry ports are needed only if
+ * pods communicate outside the pod network.
  */
 export const PORT_NAMES = {
   ingress: { tcp: [80, 443] },
@@ -18,13 +18,14 @@ export const PORT_NAMES = {
   telegraf: { tcp: [8_125], udp: [8_125] },
   wireguard: { udp: [51_820] },
 } as const satisfies Readonly<Record<string, Named>>
-/** A name for ports. */
 export type PortName = keyof typeof PORT_NAMES
 
-/** Ports of one protocol. */
 export type Opened = { readonly proto: 'tcp' | 'udp'; readonly ports: readonly Ports[] }
 
-/** What a port, a range or a name in the spec opens; a name has protocols of its own. */
+/**
+ * Resolves a port, range or named group from the spec. A named group uses its own protocols and ignores
+ * `proto`.
+ */
 export const opensOf = (entry: Ports, proto: Opened['proto']): readonly Opened[] => {
   const named: Named | undefined = Object.hasOwn(PORT_NAMES, entry)
     ? PORT_NAMES[entry as PortName]

@@ -1,14 +1,14 @@
 /** A port, or a range of ports as `first-last`. */
 export type Ports = number | string
 
-/** First and last port of an entry. */
+/** Returns the first and last port of a port or range. */
 export const portSpan = (ports: Ports): readonly [number, number] => {
   if (typeof ports === 'number') return [ports, ports]
   const [first = '', last = ''] = ports.split('-')
   return [Number(first), Number(last)]
 }
 
-/** The same ports as few entries, sorted; neighbours become one range. */
+/** Sorts ports and merges adjacent or overlapping ones into ranges. */
 export const mergePorts = (ports: readonly Ports[]): Ports[] => {
   const merged: [number, number][] = []
   for (const [first, last] of ports.map(portSpan).toSorted(([a], [b]) => a - b)) {

@@ -17,12 +17,14 @@ const range = () =>
       'must be a range such as 8000-8100, 65535 at most',
     )
 
-/** The name of a network interface, as the kernel takes it. */
+/** A network interface name that the kernel accepts. */
 export const NicNameSchema = z.string().regex(/^[A-Za-z0-9][A-Za-z0-9_.:-]{0,14}$/)
 
-/** Who may reach some ports: everybody, the admins' networks, all members of the cluster, its servers. */
+/**
+ * The sources that a firewall rule can allow: anyone, the admin networks, all cluster members, or only the
+ * servers.
+ */
 export const SOURCES = ['anyone', 'admins', 'nodes', 'servers'] as const
-/** See {@link SOURCES}. */
 export type Source = (typeof SOURCES)[number]
 
 const admit = () =>
@@ -64,30 +66,32 @@ const rules = () => ({
     .describe('servers hear each other by VRRP (IP protocol 112), as keepalived does; default: no'),
 })
 
-/** Who belongs to the cluster, by address. */
+/** The addresses of a cluster's nodes and servers. */
 export const MembersSchema = z.lazy(() => z.strictObject(members()))
-/** See {@link MembersSchema}. */
 export type Members = z.infer<typeof MembersSchema>
 
-/** All that a host lets in: what is not named here is dropped on the guarded interfaces. */
+/**
+ * A host's complete firewall ruleset. Inbound traffic on guarded interfaces is dropped unless it is allowed
+ * here.
+ */
 export const RulesetSchema = z.lazy(() => z.strictObject({ ...rules(), ...members() }))
-/** See {@link RulesetSchema}. */
 export type Ruleset = z.infer<typeof RulesetSchema>
-/** All of a ruleset but the members. */
+/** A ruleset without the member addresses. */
 export const RulesSchema = z.lazy(() => z.strictObject(rules()))
-/** See {@link RulesSchema}. */
 export type Rules = z.infer<typeof RulesSchema>
 /** One (source, protocol, ports) line of a ruleset. */
 export type Admit = Ruleset['admit'][number]
 
-/** Both identities of a ruleset: rules change by stage and commit, members by element. */
+/**
+ * A ruleset has two digests because its parts change differently: rules are staged and committed, while
+ * member addresses are updated in place.
+ */
 export const DigestsSchema = z.strictObject({ rules: Sha256Schema, members: Sha256Schema })
-/** See {@link DigestsSchema}. */
 export type Digests = z.infer<typeof DigestsSchema>
 
 const sorted = (texts: readonly string[]): string[] => [...new Set(texts)].toSorted()
 
-/** The members in the one form in which equal members are equal texts. */
+/** Normalises member addresses so that equal sets serialise identically. */
 export const canonicalMembers = ({ nodes, servers }: Members): Members => ({
   nodes: sorted(nodes.map(canonicalAddress)),
   servers: sorted(servers.map(canonicalAddress)),
@@ -105,13 +109,12 @@ const admitsOf = (ruleset: Rules): Admit[] => {
   )
 }
 
-/** True where somebody is let in for being a member. */
+/** Returns true if any rule allows traffic based on cluster membership. */
 const knowsMembers = ({ vrrp }: Rules, admit: readonly Admit[]): boolean =>
   vrrp === true || admit.some(({ from }) => from === 'nodes' || from === 'servers')
 
 /**
- * Everything but the members, in the one form in which equal rules are equal texts: what has no effect is
- * left out.
+ * Normalises rules so that equivalent ones serialise identically. Settings that have no effect are dropped.
  */
 export const canonicalRules = (ruleset: Rules): Rules => {
   const admit = admitsOf(ruleset)
@@ -126,30 +129,33 @@ export const canonicalRules = (ruleset: Rules): Rules => {
   }
 }
 
-/** The whole ruleset in its one form: what an order should carry. */
+/** Normalises a complete ruleset. Orders should carry this form. */
 export const canonicalRuleset = (ruleset: Ruleset): Ruleset => ({
   ...canonicalRules(ruleset),
   ...canonicalMembers(ruleset),
 })
 
-/** Our canonical texts are plain ASCII. */
+/** The canonical JSON is plain ASCII, so each character is one byte. */
 const digestOf = (value: Parameters<typeof canonicalJson>[0]): Hash => {
   const text = canonicalJson(value)
   return bytesToHex(sha256(Uint8Array.from(text, (letter) => letter.charCodeAt(0))))
 }
 
-/** SHA-256 of all but the members: what `firewall.commit` names. */
+/** The SHA-256 of a ruleset without its members. `firewall.commit` identifies rules by this digest. */
 export const rulesDigest = (ruleset: Rules): Hash => digestOf(canonicalRules(ruleset))
 
-/** A list of members is one object for all hosts of a cluster, and takes some ms to digest: that is done once. */
+/**
+ * All hosts of a cluster share one member list object, and hashing it takes several milliseconds, so the
+ * digest is cached.
+ */
 const DIGESTED = new WeakMap<
   readonly string[],
   { readonly servers: readonly string[]; readonly digest: Hash }
 >()
 
 /**
- * SHA-256 of the members alone. The lists must not be changed afterwards: what was digested once is
- * remembered by them.
+ * The SHA-256 of the member addresses. Don't mutate the lists afterwards, because the digest is cached by
+ * their identity.
  */
 export const membersDigest = ({ nodes, servers }: Members): Hash => {
   const known = DIGESTED.get(nodes)
@@ -159,7 +165,6 @@ export const membersDigest = ({ nodes, servers }: Members): Hash => {
   return digest
 }
 
-/** Both digests of a ruleset. */
 export const digestsOf = (ruleset: Ruleset): Digests => ({
   rules: rulesDigest(ruleset),
   members: membersDigest(ruleset),

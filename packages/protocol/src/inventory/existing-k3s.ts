@@ -4,8 +4,8 @@ import { Sha256Schema } from '../ids.ts'
 const name = z.string().min(1).max(253)
 
 /**
- * A k3s that runs on the host and isn't Drover's: what it was started with, as k3s itself notes it at its
- * Node. Tokens and other secrets are left out.
+ * A running k3s that Drover did not install, with the startup settings that k3s recorded on its Node. Tokens
+ * and other secrets are omitted.
  */
 export const ExistingK3sSchema = z.strictObject({
   role: z.enum(['server', 'agent']),
@@ -51,5 +51,4 @@ export const ExistingK3sSchema = z.strictObject({
     .describe('files with a token of it that every user of the host can read; absent: none'),
   managers: z.array(z.string().max(200)).max(16).describe('what else changes this k3s'),
 })
-/** See {@link ExistingK3sSchema}. */
 export type ExistingK3s = z.infer<typeof ExistingK3sSchema>

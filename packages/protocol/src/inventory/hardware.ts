@@ -2,7 +2,10 @@ import * as z from 'zod'
 
 const text = z.string().max(128)
 
-/** CPU, memory, disks, BIOS, system and OS, by systeminformation in a short-lived child. */
+/**
+ * CPU, memory, disk, BIOS, system and OS details, collected by `systeminformation` in a short-lived child
+ * process.
+ */
 export const HardwareSectionSchema = z.strictObject({
   system: z.strictObject({ manufacturer: text, model: text, uuid: text, virtual: z.boolean() }),
   bios: z.strictObject({ vendor: text, version: text }),
@@ -18,5 +21,4 @@ export const HardwareSectionSchema = z.strictObject({
   memoryMb: z.int(),
   disks: z.array(z.strictObject({ device: text, type: text, sizeMb: z.int(), model: text })).max(128),
 })
-/** See {@link HardwareSectionSchema}. */
 export type HardwareSection = z.infer<typeof HardwareSectionSchema>

@@ -5,7 +5,7 @@ import { HostTraitsSchema } from './traits.ts'
 
 const names = z.array(z.string().max(200)).max(256)
 
-/** What k3s needs to know of the host beside hardware and network. */
+/** The host properties that matter to k3s, other than hardware and network. */
 export const HostStateSectionSchema = z.strictObject({
   cgroup: z.enum(['v1', 'v2']),
   modules: z.record(z.string().max(32), z.enum(['loaded', 'builtin', 'available', 'missing'])),
@@ -22,5 +22,4 @@ export const HostStateSectionSchema = z.strictObject({
   certificates: HostCertificatesSchema.optional(),
   existing: ExistingK3sSchema.optional(),
 })
-/** See {@link HostStateSectionSchema}. */
 export type HostStateSection = z.infer<typeof HostStateSectionSchema>

@@ -3,19 +3,19 @@ import { HardwareSectionSchema } from './hardware.ts'
 import { HostStateSectionSchema } from './host-state.ts'
 import { NetworkSectionSchema } from './network.ts'
 
-/** The inventory's sections by name: the one list that collectors, wire and REST derive from. */
+/**
+ * The inventory sections by name. The collectors, wire format and REST API are all derived from this list.
+ */
 export const INVENTORY_SECTIONS = {
   hardware: HardwareSectionSchema,
   network: NetworkSectionSchema,
   state: HostStateSectionSchema,
 } as const
-/** The name of an inventory section. */
 export type SectionName = keyof typeof INVENTORY_SECTIONS
-/** Any part of an inventory. */
+/** A host inventory, in which every section is optional. */
 export const InventorySchema = z.strictObject({
   hardware: HardwareSectionSchema.optional(),
   network: NetworkSectionSchema.optional(),
   state: HostStateSectionSchema.optional(),
 })
-/** See {@link InventorySchema}. */
 export type Inventory = z.infer<typeof InventorySchema>

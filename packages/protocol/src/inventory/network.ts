@@ -17,7 +17,6 @@ export const AddressSchema = z.strictObject({
     .optional()
     .describe('the route by which the kernel sends from this address; null: it sends from another one'),
 })
-/** See {@link AddressSchema}. */
 export type Address = z.infer<typeof AddressSchema>
 
 const NicSchema = z.strictObject({
@@ -62,5 +61,4 @@ export const NetworkSectionSchema = z.strictObject({
     })
     .nullable(),
 })
-/** See {@link NetworkSectionSchema}. */
 export type NetworkSection = z.infer<typeof NetworkSectionSchema>

@@ -3,8 +3,8 @@ import * as z from 'zod'
 const place = z.string().max(200)
 
 /**
- * What ordinary hosts may have that k3s trips over. Each is optional: a Drover agent leaves out what it can't
- * find out, and an older one what it doesn't know yet; neither speaks against a host.
+ * Host properties that commonly cause problems for k3s. Every field is optional, because an agent omits what
+ * it can't determine or is too old to know. A missing field never fails a check.
  */
 export const HostTraitsSchema = z.strictObject({
   controllers: z.array(z.string().max(32)).max(32).describe('cgroup controllers that are on').optional(),
@@ -125,5 +125,4 @@ export const HostTraitsSchema = z.strictObject({
     )
     .optional(),
 })
-/** See {@link HostTraitsSchema}. */
 export type HostTraits = z.infer<typeof HostTraitsSchema>

@@ -6,9 +6,8 @@ import { K3S } from './paths.ts'
 export type ChartValues = { readonly [key: string]: Json }
 
 /**
- * Where a chart is, the version that Drover was made for, and the namespace that it runs in. `values` are
- * those that every cluster gives it; all that turn a part of it on or off are among them, so that a bundle
- * has the right images.
+ * A Helm chart's location, supported version and namespace. `values` apply to every cluster, and include all
+ * values that enable or disable components, so that an air-gap bundle contains the right images.
  */
 export type Chart = {
   readonly repo: string
@@ -20,14 +19,14 @@ export type Chart = {
 
 const OFF = { enabled: false }
 
-/** The charts of the add-ons that are known by name. */
+/** The Helm charts of the built-in add-ons. */
 export const CHARTS = {
   metallb: {
     repo: 'https://metallb.github.io/metallb',
     chart: 'metallb',
     version: '0.16.1',
     space: 'metallb-system',
-    // It speaks ARP alone.
+    // MetalLB is used in ARP (layer 2) mode only.
     values: { speaker: { frr: { enabled: false } }, frrk8s: { enabled: false } },
   },
   longhorn: {
@@ -49,7 +48,7 @@ export const CHARTS = {
     chart: 'traefik',
     version: '41.3.0',
     space: 'ingress',
-    // The issuers of cert-manager name the class.
+    // The cert-manager issuers refer to this ingress class by name.
     values: { deployment: { kind: 'DaemonSet' }, ingressClass: { name: 'traefik' } },
   },
   monitoring: {
@@ -57,22 +56,28 @@ export const CHARTS = {
     chart: 'kube-prometheus-stack',
     version: '88.5.3',
     space: 'monitoring',
-    // k3s runs the four in one process that nobody else can ask, which would be an alert each.
+    // k3s runs these four components in one process that Prometheus can't scrape, so each would raise an
+    // alert.
     values: { kubeControllerManager: OFF, kubeScheduler: OFF, kubeProxy: OFF, kubeEtcd: OFF },
   },
 } as const satisfies Readonly<Record<string, Chart>>
 
-/** The chart of an add-on; undefined for one that is a manifest. */
+/** Returns the chart of a built-in add-on, or undefined if the add-on is a plain manifest. */
 export const knownChart = ({ name }: { readonly name: string }): Chart | undefined =>
   Object.hasOwn(CHARTS, name) ? CHARTS[name as keyof typeof CHARTS] : undefined
 
-/** The SHA-256 of a chart that a spec takes from the coordinator's cache; undefined for any other. */
+/**
+ * Returns the SHA-256 of a chart that the spec takes from the coordinator's cache, or undefined for any other
+ * chart.
+ */
 export const cachedChart = ({ chart = '' }: { readonly chart?: string | undefined }): string | undefined =>
   /^sha256:(.+)$/.exec(chart)?.[1]
 
-/** The folder whose files each server gives to the jobs that install charts. */
+/** The folder from which each k3s server serves charts to Helm install jobs. */
 export const STATIC_CHARTS = `${K3S.data}/server/static/charts`
 
-/** The name of an add-on's chart there: a server that still has an older one must not give that. */
+/**
+ * The file name includes the chart's hash, so that a server with an older chart can't serve it by mistake.
+ */
 export const chartFile = (name: string, sha256: string): string =>
   `${addonName(name)}.${sha256.slice(0, 16)}.tgz`

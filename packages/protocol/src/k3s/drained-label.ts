@@ -1,2 +1,2 @@
-/** The label of a Node that Drover has cordoned for an upgrade: whoever finds it there uncordons the Node. */
+/** Marks a Node that Drover cordoned for an upgrade, so that Drover knows to uncordon it later. */
 export const DRAINED_LABEL = 'drover/drained'

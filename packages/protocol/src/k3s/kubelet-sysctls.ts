@@ -1,8 +1,8 @@
 import * as z from 'zod'
 
 /**
- * The kernel values without which the kubelet ends under protect-kernel-defaults, of those that are not the
- * kernel's own defaults (k3s hardening guide).
+ * The sysctls that the kubelet requires under protect-kernel-defaults, limited to those that differ from the
+ * kernel's defaults (see the k3s hardening guide).
  */
 export const KUBELET_SYSCTLS = {
   'vm.overcommit_memory': 1,
@@ -11,21 +11,19 @@ export const KUBELET_SYSCTLS = {
   'kernel.panic_on_oops': 1,
 } as const
 
-/** A kernel value that Drover may set. */
+/** A sysctl that Drover may set. */
 export type SysctlName = keyof typeof KUBELET_SYSCTLS
-/** The names of {@link KUBELET_SYSCTLS}. */
 export const SYSCTL_NAMES = Object.keys(KUBELET_SYSCTLS) as [SysctlName, ...SysctlName[]]
 
 const NameSchema = z.enum(SYSCTL_NAMES)
 
-/** Kernel values by name, some or all of those that Drover may set. */
+/** Values for some or all of the sysctls that Drover may set. */
 export const SysctlValuesSchema = z.lazy(() =>
   z.partialRecord(NameSchema, z.int().min(-2_147_483_648).max(2_147_483_647)),
 )
-/** See {@link SysctlValuesSchema}. */
 export type SysctlValues = Readonly<z.infer<typeof SysctlValuesSchema>>
 
-/** How a host's kernel values stand. */
+/** A host's sysctl state: the current, persisted and original values, and any overriding files. */
 export const SysctlsSchema = z.lazy(() =>
   z.strictObject({
     now: SysctlValuesSchema.describe('what the kernel has'),
@@ -36,7 +34,6 @@ export const SysctlsSchema = z.lazy(() =>
       .describe("the last file that is read after Drover's and sets it too"),
   }),
 )
-/** See {@link SysctlsSchema}. */
 export type Sysctls = {
   readonly now: SysctlValues
   readonly kept: SysctlValues
@@ -44,10 +41,10 @@ export type Sysctls = {
   readonly later: Readonly<Partial<Record<SysctlName, { readonly file: string; readonly value: string }>>>
 }
 
-/** A host of whose kernel values nothing is known. */
+/** The sysctl state of a host for which nothing is known. */
 export const NO_SYSCTLS: Sysctls = { now: {}, kept: {}, before: {}, later: {} }
 
-/** Name and value of each, in the order of {@link KUBELET_SYSCTLS}. */
+/** Returns [name, value] pairs in the order of {@link KUBELET_SYSCTLS}. */
 export const sysctlEntries = (
   values: SysctlValues,
 ): readonly (readonly [name: SysctlName, value: number])[] =>
@@ -56,20 +53,17 @@ export const sysctlEntries = (
     return value === undefined ? [] : [[name, value] as const]
   })
 
-/** The names of `wanted` whose value in `have` is another one or none. */
+/** Returns the sysctls in `wanted` that are missing or different in `have`. */
 export const sysctlsUnlike = (wanted: SysctlValues, have: SysctlValues): readonly SysctlName[] =>
   sysctlEntries(wanted).flatMap(([name, value]) => (have[name] === value ? [] : [name]))
 
-/**
- * What was there before, of the values that are still Drover's: one that somebody has set otherwise since is
- * theirs.
- */
+/** Returns the original values to restore. A sysctl that was changed after Drover set it is left alone. */
 export const sysctlsToPutBack = ({ now, kept, before }: Sysctls): SysctlValues =>
   Object.fromEntries(sysctlEntries(before).filter(([name]) => now[name] === kept[name]))
 
 /**
- * What was there before the first change of each: what is noted already, and the present value of what is
- * not.
+ * Returns the value that each sysctl had before Drover first changed it: the recorded value if there is one,
+ * otherwise the current value.
  */
 export const sysctlsBefore = ({ now, before }: Sysctls, values: SysctlValues): SysctlValues => {
   const added = sysctlEntries(values).flatMap(([name]) =>

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { lineEnd } from './line-end.ts'
 
-/** As kubernetes.io/releases has them; that of 1.34 is a day earlier. */
+/** The dates are from kubernetes.io/releases, except that the published date for 1.34 is one day earlier. */
 it.each([
   ['v1.31.4+k3s1', '2025-10-28'],
   ['v1.32.9+k3s1', '2026-02-28'],

@@ -1,13 +1,16 @@
 import type { Time } from '../ids.ts'
 import { versionParts } from './version.ts'
 
-/** Kubernetes 1.30 ended on 2025-06-28, and each minor version since ends four months after the one before. */
+/**
+ * Kubernetes 1.30 reached end of life on 2025-06-28, and each later minor version follows four months after
+ * the previous one.
+ */
 const FIRST = { minor: 30, year: 2025, month: 5, day: 28 } as const
 const MONTHS = 4
 
 /**
- * When Kubernetes ends the minor version of a k3s release, and k3s with it, to a day or two; null of versions
- * before 1.30, which have all ended.
+ * Estimates the end-of-life date of a k3s minor version, to within a day or two. Returns null for versions
+ * before 1.30, which are all past it.
  */
 export const lineEnd = (version: string): Time | null => {
   const [major, minor] = versionParts(version)

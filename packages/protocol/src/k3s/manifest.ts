@@ -3,19 +3,18 @@ import { canonicalJson } from '../json.ts'
 import { textDigest } from '../text/text-digest.ts'
 import { K3S } from './paths.ts'
 
-/** The folder from which each server applies whatever lies there. */
+/** The folder from which each k3s server automatically applies manifests. */
 export const MANIFESTS = `${K3S.data}/server/manifests`
 
 /**
- * k3s names what it makes of a file after all before the first dot, wherever the file lies: Drover's have a
- * beginning of their own.
+ * k3s names an Addon after the file name up to the first dot, regardless of folder. The prefix keeps Drover's
+ * names from colliding with others.
  */
 export const addonName = (name: string): string => `drover-${name}`
 
-/** The file of a name on a server. */
 export const manifestPath = (name: string): string => `${MANIFESTS}/${addonName(name)}.yaml`
 
-/** The name of a file in the folder; null where it isn't Drover's. */
+/** Extracts the manifest name from a file name, or returns null if the file isn't Drover's. */
 export const manifestNameOf = (file: string): string | null =>
   /^drover-([a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?)\.yaml$/.exec(file)?.[1] ?? null
 
@@ -25,8 +24,8 @@ const MAX_WATCHED = { charts: 64, pods: 256 } as const
 const place = z.string().max(320)
 
 /**
- * What a host looks at to tell whether a file has done its work: Helm charts by namespace and name, pods by
- * namespace and the beginning of their names.
+ * The resources that a host checks to decide whether a manifest is ready: Helm charts by namespace and name,
+ * and pods by namespace and name prefix.
  */
 const WatchSchema = z.lazy(() =>
   z.strictObject({
@@ -34,7 +33,6 @@ const WatchSchema = z.lazy(() =>
     pods: z.array(place).max(MAX_WATCHED.pods),
   }),
 )
-/** See {@link WatchSchema}. */
 export type ManifestWatch = Readonly<z.infer<typeof WatchSchema>>
 
 const HeadSchema = z.lazy(() => WatchSchema.unwrap().extend({ sha256: z.string() }))
@@ -45,7 +43,10 @@ const NOTE = '# Drover wrote this file, and writes it again. Change the spec of 
 const digestOf = ({ charts, pods }: ManifestWatch, rest: string): string =>
   textDigest(`${canonicalJson({ charts: [...charts], pods: [...pods] })}\n${rest}`)
 
-/** A file with what is to be looked at in its first line, beside the digest by which a change is noticed. */
+/**
+ * Renders a manifest file whose first line lists the resources to watch, along with a digest for detecting
+ * edits.
+ */
 export const writeManifest = (watch: ManifestWatch, body: string): string => {
   const rest = `${NOTE}${body}`
   const watched = {
@@ -64,7 +65,7 @@ const parsed = (text: string): unknown => {
   }
 }
 
-/** What a file says is to be looked at; null where somebody has changed it. */
+/** Returns the resources to watch from a manifest's first line, or null if the file was edited. */
 export const readManifest = (text: string): ManifestWatch | null => {
   const end = text.indexOf('\n')
   if (!text.startsWith(MARK) || end === -1) return null
@@ -74,8 +75,8 @@ export const readManifest = (text: string): ManifestWatch | null => {
 }
 
 /**
- * What takes the place of a file that is no longer wanted: k3s deletes what a file has made when it no longer
- * finds it there, and does nothing when the file itself is gone.
+ * Replaces a manifest that is no longer wanted. k3s deletes resources that disappear from a file, but does
+ * nothing if the file itself is deleted.
  */
 export const EMPTY_MANIFEST = writeManifest(
   { charts: [], pods: [] },

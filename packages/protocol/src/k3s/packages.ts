@@ -1,17 +1,16 @@
 import * as z from 'zod'
 
-/** What installs packages on a host. */
 export type PackageManager = 'apt-get' | 'dnf' | 'zypper'
 
 type Needs = {
   readonly packages: Readonly<Record<PackageManager, readonly string[]>>
-  /** By which it shows that they are there. */
+  /** Programs whose presence shows that the packages are installed. */
   readonly programs: readonly string[]
   readonly unit: string
   readonly module: string
 }
 
-/** What add-ons need of a host's distribution, by their names: no order can have anything else installed. */
+/** The OS packages that each add-on needs. Orders can install only the packages listed here. */
 export const PACKAGE_SETS = {
   longhorn: {
     packages: {
@@ -27,8 +26,10 @@ export const PACKAGE_SETS = {
 
 /** The name of an add-on that needs packages. */
 export type PackageSet = keyof typeof PACKAGE_SETS
-/** See {@link PackageSet}. */
 export const PackageSetSchema = z.lazy(() => z.enum(Object.keys(PACKAGE_SETS) as [PackageSet]))
 
-/** The file that has its module loaded at each boot; it is written last, and so says that all is done. */
+/**
+ * The file that loads the add-on's kernel module at boot. It is written last, so it also marks the
+ * installation as complete.
+ */
 export const packagesMark = (set: PackageSet): string => `/etc/modules-load.d/drover-${set}.conf`

@@ -1,20 +1,25 @@
 import type { Role } from '../view.ts'
 
-/** Where k3s and Drover keep things on a host; the k3s ones are those of its own installer. */
+/** Paths of k3s on a host. The standard ones match those of the k3s installer. */
 export const K3S = {
   binary: '/usr/local/bin/k3s',
-  /** An upgrade lies here until its host's turn: k3s may start again by itself before that. */
+  /**
+   * The new binary is staged here until the host is upgraded, because k3s may restart on its own before then.
+   */
   nextBinary: '/usr/local/bin/k3s-next',
   links: ['/usr/local/bin/kubectl', '/usr/local/bin/crictl', '/usr/local/bin/ctr'],
   killall: '/usr/local/bin/k3s-killall.sh',
   configFile: '/etc/rancher/k3s/config.yaml',
   dropIns: '/etc/rancher/k3s/config.yaml.d',
   dropIn: '/etc/rancher/k3s/config.yaml.d/50-drover.yaml',
-  /** What a k3s that was taken over ran with beside what the spec says; it is read after ours, and people's. */
+  /**
+   * The settings of an adopted k3s that the spec doesn't cover. This file is read after Drover's drop-in and
+   * belongs to the operator.
+   */
   adopted: '/etc/rancher/k3s/config.yaml.d/60-adopted.yaml',
-  /** Where the files of such a k3s are kept as they were. */
+  /** The original files of an adopted k3s are preserved here. */
   beforeDrover: '/etc/rancher/k3s/before-drover',
-  /** The settings and tokens of a k3s that Drover has given back. */
+  /** The settings and tokens of a k3s that Drover has released from management. */
   released: '/etc/rancher/k3s/config.yaml.d/50-k3s.yaml',
   releasedServerToken: '/etc/rancher/k3s/k3s-server-token',
   releasedAgentToken: '/etc/rancher/k3s/k3s-agent-token',
@@ -22,13 +27,13 @@ export const K3S = {
   agentToken: '/etc/rancher/k3s/drover-agent-token',
   kubeconfig: '/etc/rancher/k3s/k3s.yaml',
   data: '/var/lib/rancher/k3s',
-  /** Where a server keeps the data of the etcd member that it had at its address before. */
+  /** After an address change, a server keeps the data of its previous etcd member here. */
   movedData: '/var/lib/rancher/k3s/server/db.before-move',
   images: '/var/lib/rancher/k3s/agent/images',
   nodePassword: '/etc/rancher/node/password',
 } as const
 
-/** What Drover itself keeps on a host. */
+/** Paths of Drover's own files on a host. */
 export const DROVER = {
   state: '/var/lib/drover',
   claim: '/var/lib/drover/claim.json',
@@ -41,7 +46,10 @@ export const DROVER = {
   schedules: '/var/lib/drover/schedules.json',
   fired: '/var/lib/drover/schedules-fired.json',
   vip: '/var/lib/drover/vip.json',
-  /** Names the upgrade that is unpacked ahead. A boot takes it away: k3s doesn't fsync what it unpacks. */
+  /**
+   * Records which upgrade was unpacked in advance. It is in /run so that a reboot clears it, because k3s
+   * doesn't fsync what it unpacks.
+   */
   unpacked: '/run/drover/k3s-unpacked',
   importFolder: '/var/lib/drover/import',
   snapshots: '/var/lib/drover/snapshots',
@@ -49,14 +57,13 @@ export const DROVER = {
   veto: '/etc/drover/VETO',
 } as const
 
-/** Where the copy lies that a server keeps of its SQLite datastore when it goes to etcd. */
+/** The path of the rollback copy that a server keeps of its SQLite datastore when it migrates to etcd. */
 export const beforeEtcd = (incarnation: number): string =>
   `${K3S.data}/server/before-etcd-${String(incarnation)}`
 
 /** `k3s` for a server, `k3s-agent` for an agent: the unit names of k3s's own installer. */
 export const unitOf = (role: Role): 'k3s' | 'k3s-agent' => (role === 'server' ? 'k3s' : 'k3s-agent')
 
-/** The path of a role's unit file. */
 export const unitFileOf = (role: Role): string => `/etc/systemd/system/${unitOf(role)}.service`
 
 /** The path of a role's uninstall script, named as k3s's own installer names it. */

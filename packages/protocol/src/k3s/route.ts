@@ -1,8 +1,7 @@
 /**
- * The default route that Drover makes where a host has none. 203.0.113.0/24 is reserved for documentation
- * (RFC 5737), so nothing real is hidden by it. The metric (the digits of 203.0.113.0) comes after every
- * default route that a network manager sets, so a real one wins at once; and by it the routes are known as
- * ours.
+ * The default route that Drover adds to a host that has none. 203.0.113.0/24 is reserved for documentation
+ * (RFC 5737), so it hides no real network. The metric (the digits of 203.0.113.0) is higher than any that a
+ * network manager sets, so a real route wins immediately, and it also identifies the route as Drover's.
  */
 export const ROUTE = {
   link: 'drover-route',

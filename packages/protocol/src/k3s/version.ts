@@ -5,7 +5,7 @@ const form = /^v(\d{1,3})\.(\d{1,3})\.(\d{1,3})\+k3s(\d{1,3})$/
 /** A k3s release tag such as v1.36.2+k3s1; `latest`, channels and tags without the k3s suffix are refused. */
 export const K3sVersionSchema = z.string().regex(form, 'must be a complete release tag such as v1.36.2+k3s1')
 
-/** [1, 36, 2, 1] of v1.36.2+k3s1; [0, 0, 0, 0] for what is no tag. */
+/** Parses v1.36.2+k3s1 into [1, 36, 2, 1]. Returns [0, 0, 0, 0] for an invalid tag. */
 export const versionParts = (version: string): readonly [number, number, number, number] => {
   const found = form.exec(version)
   if (found === null) return [0, 0, 0, 0]
@@ -13,7 +13,7 @@ export const versionParts = (version: string): readonly [number, number, number,
   return [a ?? 0, b ?? 0, c ?? 0, d ?? 0]
 }
 
-/** Negative, zero or positive: order of two release tags. */
+/** A sort comparator for k3s release tags. */
 export const compareVersions = (a: string, b: string): number => {
   const right = versionParts(b)
   for (const [index, part] of versionParts(a).entries()) {

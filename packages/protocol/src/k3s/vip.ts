@@ -2,19 +2,22 @@ import * as z from 'zod'
 import { NicNameSchema } from '../firewall/ruleset.ts'
 import { canonicalJson } from '../json.ts'
 
-/** What keeps the address that the servers of a cluster share: a keepalived of its own, beside anybody else's. */
+/**
+ * Settings for the servers' virtual IP. Drover runs its own keepalived instance, separate from any other on
+ * the host.
+ */
 export const VIP = {
   unit: 'drover-vip',
   unitFile: '/etc/systemd/system/drover-vip.service',
   config: '/etc/drover/keepalived.conf',
-  /** The name of the manifest that has kube-vip do the same. */
+  /** The manifest name used when kube-vip provides the virtual IP instead. */
   manifest: 'kube-vip',
   image: 'ghcr.io/kube-vip/kube-vip:v1.2.3',
-  /** Where kube-vip listens on its host for as long as it runs. */
+  /** The host port that kube-vip listens on while it runs. */
   metricsPort: 2112,
 } as const
 
-/** What a server knows of the address that it shares with the others. */
+/** One server's configuration for the cluster's virtual IP. */
 export const VipPartSchema = z.lazy(() =>
   z.strictObject({
     address: z.ipv4().describe('the address that one of the servers has'),
@@ -23,9 +26,8 @@ export const VipPartSchema = z.lazy(() =>
     peers: z.array(z.ipv4()).max(8).describe('the node addresses of the other servers'),
   }),
 )
-/** See {@link VipPartSchema}. */
 export type VipPart = z.infer<typeof VipPartSchema>
 
-/** The text by which two of them are compared; null for none. */
+/** Serialises a virtual IP config canonically, for comparison. Null stays null. */
 export const vipText = (part: VipPart | null): string | null =>
   part === null ? null : canonicalJson({ ...part, peers: part.peers.toSorted() })

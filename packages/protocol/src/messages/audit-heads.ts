@@ -1,17 +1,16 @@
 import * as z from 'zod'
 import { TimeSchema } from '../ids.ts'
 
-/** The newest line of the audit log at a moment of the coordinator's clock. */
+/** An audit head identifies the newest audit log entry at a given time on the coordinator's clock. */
 export const AuditHeadSchema = z.strictObject({
   seq: z.int().min(1),
   digest: z.string().max(80),
   at: TimeSchema.describe('when it was the newest line'),
 })
-/** See {@link AuditHeadSchema}. */
 export type AuditHead = z.infer<typeof AuditHeadSchema>
 
-/** A host keeps the newest heads, and the first one of each day. */
+/** A host retains the most recent audit heads, plus the first one of each day. */
 export const HEADS_KEPT = { newest: 32, days: 365 } as const
 
-/** The heads that a host keeps, oldest first. */
+/** The audit heads that a host has stored, oldest first. */
 export const AuditHeadsSchema = z.array(AuditHeadSchema).max(HEADS_KEPT.newest + HEADS_KEPT.days)

@@ -1,6 +1,6 @@
 import * as z from 'zod'
 
-/** The parts of k3s whose log lines can be asked for by name. */
+/** The k3s components whose logs can be requested by name. */
 export const LOG_COMPONENTS = [
   'etcd',
   'apiserver',
@@ -10,15 +10,14 @@ export const LOG_COMPONENTS = [
   'containerd',
   'k3s',
 ] as const
-/** See {@link LOG_COMPONENTS}. */
 export type LogComponent = (typeof LOG_COMPONENTS)[number]
 
-/** The most lines of a component that one answer has. */
+/** The maximum number of log lines in one response. */
 export const MOST_LOG_LINES = 9_999
 
 /**
- * Asks for the last lines of one component: at most `lines` of them and `bytes` of text, none older than
- * `sinceS` seconds by the host's own clock (null: of any age).
+ * Requests a component's latest log lines, up to `lines` lines and `bytes` of text. `sinceS` limits their age
+ * by the host's clock, and null means no limit.
  */
 export const SearchLogsSchema = z.strictObject({
   id: z.string().max(64),
@@ -29,31 +28,29 @@ export const SearchLogsSchema = z.strictObject({
 })
 
 /**
- * One line of a log. `sure`: the component wrote it; `maybe`: it, or another one that has the same source
- * file; `gap`: the system says that lines are missing here.
+ * One log line. `sure`: the component wrote it. `maybe`: another component with the same source file may have
+ * written it. `gap`: the system reports missing lines here.
  */
 export const LogLineSchema = z.strictObject({
   at: z.int().min(0),
   text: z.string().max(4096),
   kind: z.enum(['sure', 'maybe', 'gap']),
 })
-/** See {@link LogLineSchema}. */
 export type LogLine = z.infer<typeof LogLineSchema>
 
 /**
- * Where a log begins, if that is later than was asked for, and why nothing is older: the journal is lost at
- * each boot, there was none before or what is older was removed (`age`), or it is in another file (`file`).
+ * The start of a log, if it is later than the requested time, and the reason. `boot`: the journal is lost at
+ * each boot. `age`: older lines never existed or were removed. `file`: older lines are in another file.
  */
 export const LogBeginSchema = z.strictObject({
   at: z.int().min(0),
   why: z.enum(['boot', 'age', 'file']),
 })
-/** See {@link LogBeginSchema}. */
 export type LogBegin = z.infer<typeof LogBeginSchema>
 
 /**
- * A part of the lines, oldest first. The last part has `end`; `more`: there are older lines that were asked
- * for, but not searched or not sent.
+ * One chunk of log search results, oldest first. The last chunk has `end`, where `more` means that older
+ * lines in the requested range were not searched or not sent.
  */
 export const LogsFoundSchema = z.strictObject({
   re: z.string().max(64),

@@ -1,11 +1,11 @@
 import * as z from 'zod'
 import { toldFactSchemas } from '../facts/index.ts'
 
-/** What an agent observes of its own host that rules read; every value was read `ageMs` ago. */
+/** An agent's report of the host facts that the planner uses. All values were read `ageMs` ago. */
 export const HostFactsMessageSchema = z.strictObject({
   ageMs: z.int().min(0),
   facts: z.strictObject(toldFactSchemas()),
-  /** Only from a server: what its API server says of the cluster; null where it does not answer. */
+  /** Sent only by servers: the cluster status from the local API server, or null if it doesn't respond. */
   cluster: z
     .strictObject({
       ready: z.boolean().describe('/readyz answered ok'),
@@ -17,5 +17,4 @@ export const HostFactsMessageSchema = z.strictObject({
     })
     .nullable(),
 })
-/** See {@link HostFactsMessageSchema}. */
 export type HostFactsMessage = z.infer<typeof HostFactsMessageSchema>

@@ -2,12 +2,12 @@ import * as z from 'zod'
 import { NodeWordsSchema } from '../k3s/node-words.ts'
 
 /**
- * Bounds of one reading of a cluster's nodes: parts, nodes in a part, and bytes of a part's nodes as JSON,
- * which leave room for the rest of a control body.
+ * Limits for one listing of a cluster's Nodes: the number of parts, Nodes per part, and JSON bytes per part.
+ * The byte limit leaves room for the rest of a control message.
  */
 export const NODES_LIMITS = { parts: 64, perPart: 1_024, partBytes: 49_152 } as const
 
-/** One Node as the API of its cluster shows it. */
+/** One Node, as returned by its cluster's Kubernetes API. */
 export const NodeSeenSchema = z.lazy(() =>
   z.strictObject({
     name: z.string().min(1).max(253),
@@ -22,12 +22,11 @@ export const NodeSeenSchema = z.lazy(() =>
     etcdIsVoter: z.boolean().optional().describe('the condition of that name, on servers with etcd'),
   }),
 )
-/** See {@link NodeSeenSchema}. */
 export type NodeSeen = z.infer<typeof NodeSeenSchema>
 
 /**
- * Part `part` (from 0) of `parts` of what a server sees of the nodes of its cluster; it counts once all parts
- * came and `facts` names the reading.
+ * One part (numbered from 0) of a server's Node listing. The listing takes effect once all parts have arrived
+ * and a `facts` message refers to it.
  */
 export const NodesMessageSchema = z.lazy(() =>
   z
@@ -39,5 +38,4 @@ export const NodesMessageSchema = z.lazy(() =>
     })
     .refine(({ part, parts }) => part < parts, { error: 'is not below parts', path: ['part'] }),
 )
-/** See {@link NodesMessageSchema}. */
 export type NodesMessage = z.infer<typeof NodesMessageSchema>

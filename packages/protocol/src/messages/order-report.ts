@@ -6,7 +6,10 @@ import { JsonSchema } from '../json.ts'
 const base = { order: OrderIdSchema, attempt: z.int().min(1) }
 const detail = z.string().max(2000)
 
-/** How an order stands on its host; the agent repeats it until it is acknowledged. Ended states are final. */
+/**
+ * An agent's status report for an order, resent until it is acknowledged. `done`, `failed` and `refused` are
+ * final.
+ */
 export const OrderReportSchema = z.discriminatedUnion('state', [
   z.strictObject({ ...base, state: z.literal('received') }),
   z.strictObject({
@@ -34,5 +37,4 @@ export const OrderReportSchema = z.discriminatedUnion('state', [
   }),
   z.strictObject({ ...base, state: z.literal('refused'), code: ErrorCodeSchema, message: detail }),
 ])
-/** See {@link OrderReportSchema}. */
 export type OrderReport = z.infer<typeof OrderReportSchema>

@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import { HostIdSchema } from '../ids.ts'
 
-/** So many other hosts one host probes at most, and so many ports of each. */
+/** The maximum number of peers that one host probes, and of ports per peer. */
 export const PATH_LIMITS = { peers: 100, ports: 8 } as const
 
 const address = () => z.union([z.ipv4(), z.ipv6()])
@@ -11,7 +11,10 @@ const ports = () => z.array(z.strictObject(port())).max(PATH_LIMITS.ports)
 const mtu = () => z.int().min(0).max(65_536)
 const echo = () => z.strictObject({ ip: address(), port: port().port })
 
-/** Answer probes that carry this key, on these ports where k3s has never run, and in the pod network. */
+/**
+ * Tells a host to respond to probes that carry this key, both in the pod network and on these ports if k3s
+ * has never run there.
+ */
 export const ListenSchema = z.lazy(() =>
   z.strictObject({
     id: id(),
@@ -23,7 +26,7 @@ export const ListenSchema = z.lazy(() =>
   }),
 )
 
-/** What answers on a host. */
+/** A host's report of the ports and addresses on which it responds to probes. */
 export const ListeningSchema = z.lazy(() =>
   z.strictObject({
     re: id(),
@@ -34,7 +37,7 @@ export const ListeningSchema = z.lazy(() =>
   }),
 )
 
-/** Probe the paths from this address of yours to these hosts. */
+/** Tells a host to probe the network paths from one of its addresses to other hosts. */
 export const ProbePathsSchema = z.lazy(() =>
   z.strictObject({
     id: id(),
@@ -64,7 +67,7 @@ const flow = () =>
     pathMtu: mtu().describe('the largest packet that got through in one piece; 0: none did'),
   })
 
-/** What was found on each path. */
+/** The probe results for each network path. */
 export const PathsProbedSchema = z.lazy(() =>
   z.strictObject({
     re: id(),

@@ -5,7 +5,10 @@ const address = () => z.union([z.ipv4(), z.ipv6()])
 const target = () => ({ host: HostIdSchema, ip: address(), port: z.int().min(1).max(65_535) })
 const id = () => z.string().min(1).max(64)
 
-/** Dial these ports anew, each so many times, from this address of yours (null: whichever the route gives). */
+/**
+ * Tells a host to open new connections to these ports, `tries` times each. `from` is the source address, or
+ * null to let routing choose it.
+ */
 export const ProbeSchema = z.lazy(() =>
   z.strictObject({
     id: id(),
@@ -14,10 +17,9 @@ export const ProbeSchema = z.lazy(() =>
     tries: z.int().min(1).max(10),
   }),
 )
-/** See {@link ProbeSchema}. */
 export type Probe = z.infer<typeof ProbeSchema>
 
-/** What a witness found: `open` and `refused` both mean that the port was reached. */
+/** A prober's results. Both `open` and `refused` mean that the port was reached. */
 export const ProbedSchema = z.lazy(() =>
   z.strictObject({
     id: id(),
@@ -36,5 +38,4 @@ export const ProbedSchema = z.lazy(() =>
       .max(256),
   }),
 )
-/** See {@link ProbedSchema}. */
 export type Probed = z.infer<typeof ProbedSchema>

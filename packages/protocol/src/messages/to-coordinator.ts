@@ -12,7 +12,7 @@ const ages = Object.fromEntries(
   Object.keys(INVENTORY_SECTIONS).map((name) => [name, z.int().min(0).optional()]),
 )
 
-/** Agent to coordinator: message name to the schema of its body. */
+/** The body schema of each message from an agent to the coordinator. */
 export const TO_COORDINATOR = {
   heartbeat: z.strictObject({ uptimeS: z.int().min(0), wallTime: z.int(), openOrders: z.int().min(0) }),
   facts: HostFactsMessageSchema,
@@ -30,7 +30,5 @@ export const TO_COORDINATOR = {
   'paths.probed': PathsProbedSchema,
   'audit.heads': z.strictObject({ re: z.string().max(64), heads: AuditHeadsSchema }),
 } as const
-/** Name of a message from an agent. */
 export type ToCoordinator = keyof typeof TO_COORDINATOR
-/** Body of a message from an agent. */
 export type FromAgent<T extends ToCoordinator> = z.infer<(typeof TO_COORDINATOR)[T]>

@@ -1,4 +1,4 @@
-/** A network: its family, its first address as a number, and how many bits name it. */
+/** A parsed CIDR: the IP family, the first address as a number, and the prefix length. */
 export type Cidr = {
   readonly family: 4 | 6
   readonly base: bigint
@@ -40,14 +40,17 @@ const parseV6 = (text: string): bigint | null => {
   return groups.reduce((sum, group) => sum * 65_536n + BigInt(`0x${group}`), 0n)
 }
 
-/** An address as family and number; null for what is none (also octets with leading zeros). */
+/**
+ * Parses an IP address into its family and numeric value. Returns null if it is invalid, which includes
+ * octets with leading zeros.
+ */
 export const parseAddress = (text: string): { readonly family: 4 | 6; readonly value: bigint } | null => {
   const family = text.includes(':') ? 6 : 4
   const value = family === 6 ? parseV6(text) : parseV4(text)
   return value === null ? null : { family, value }
 }
 
-/** A network in CIDR form; null for what is none. Host bits are kept in `address`. */
+/** Parses a CIDR, or returns null if it is invalid. Host bits are kept in `address`. */
 export const parseCidr = (text: string): Cidr | null => {
   const [ip = '', bits = '', ...more] = text.split('/')
   const address = parseAddress(ip)
@@ -59,7 +62,6 @@ export const parseCidr = (text: string): Cidr | null => {
   return { family: address.family, base: (address.value >> free) << free, prefix, address: address.value }
 }
 
-/** True where an address lies in a network. */
 export const holds = (cidr: Cidr, ip: string): boolean => {
   const address = parseAddress(ip)
   if (address === null || address.family !== cidr.family) return false
@@ -67,14 +69,13 @@ export const holds = (cidr: Cidr, ip: string): boolean => {
   return address.value >> free === cidr.base >> free
 }
 
-/** True where two networks have an address in common. */
 export const isShared = (a: Cidr, b: Cidr): boolean => {
   if (a.family !== b.family) return false
   const free = BigInt(BITS[a.family] - Math.min(a.prefix, b.prefix))
   return a.base >> free === b.base >> free
 }
 
-/** The same of two texts; false where either is no network. */
+/** Returns true if two CIDR strings overlap, and false if either is invalid. */
 export const overlaps = (a: string, b: string): boolean => {
   const [left, right] = [parseCidr(a), parseCidr(b)]
   return left !== null && right !== null && isShared(left, right)

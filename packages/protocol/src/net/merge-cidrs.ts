@@ -23,22 +23,22 @@ const renderV6 = (value: bigint): string => {
   return `${groups.slice(0, at).join(':')}::${groups.slice(at + length).join(':')}`
 }
 
-/** An address as text: four octets, or the shortest form of RFC 5952. */
+/** Formats an address as four octets, or in the shortest IPv6 form (RFC 5952). */
 export const renderAddress = (family: 4 | 6, value: bigint): string =>
   family === 6
     ? renderV6(value)
     : [24n, 16n, 8n, 0n].map((shift) => String((value >> shift) & 255n)).join('.')
 
-/** An address in the one form in which equal addresses are equal texts; anything else comes back as it is. */
+/** Normalises an IP address so that equal addresses are equal strings. Other text is returned unchanged. */
 export const canonicalAddress = (text: string): string => {
-  if (!text.includes(':')) return text // octets without leading zeros are the only form there is
+  if (!text.includes(':')) return text // Valid IPv4 addresses have only one form, so only IPv6 needs normalising.
   const cidr = parseCidr(`${text}/128`)
   return cidr === null ? text : renderAddress(cidr.family, cidr.base)
 }
 
 /**
- * The networks that make up all addresses from the first to the last; empty where these are no addresses of
- * one family.
+ * Returns the CIDRs that exactly cover an address range. The result is empty unless both ends are valid
+ * addresses of the same family.
  */
 export const cidrsBetween = (first: string, last: string): string[] => {
   const [from, to] = [parseAddress(first), parseAddress(last)]
@@ -74,8 +74,8 @@ const before = (a: Span, b: Span): number => {
 }
 
 /**
- * The same addresses as few networks, sorted, host bits cleared; a text that is no network (nor address) is
- * left out.
+ * Merges networks and addresses into a minimal sorted list of CIDRs, with host bits cleared. Invalid entries
+ * are dropped.
  */
 export const mergeCidrs = (cidrs: readonly string[]): string[] => {
   const parsed = cidrs.map((text) =>

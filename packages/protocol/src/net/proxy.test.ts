@@ -3,7 +3,7 @@ import { parseProxy, proxiesIn, proxyFor, shownProxy } from './proxy.ts'
 
 const BOTH = { http: 'http://plain.example:3128', https: 'http://proxy.example:3128' }
 
-/** The proxy's name for a URL, or `direct`. */
+/** Returns the host name of the proxy for a URL, or `direct`. */
 const wayTo = (url: string, except = ''): string =>
   proxyFor(new URL(url), { ...BOTH, except })?.host ?? 'direct'
 

@@ -1,6 +1,9 @@
 import { holds, parseAddress, parseCidr } from './cidr.ts'
 
-/** A proxy that speaks HTTP, over TLS where it is `secure`. `login` is `name:password`: for the proxy alone. */
+/**
+ * An HTTP proxy, reached over TLS if `secure` is set. `login` is `name:password` and is sent only to the
+ * proxy.
+ */
 export type ProxyServer = {
   readonly secure: boolean
   readonly host: string
@@ -8,16 +11,22 @@ export type ProxyServer = {
   readonly login: string | null
 }
 
-/** The proxies for http and for https, as they were typed, and what is reached without one. */
+/** The unparsed HTTP proxy, HTTPS proxy and NO_PROXY settings. */
 export type Proxies = { readonly http: string; readonly https: string; readonly except: string }
 
-/** Where a connection leads, as a URL has it: the protocol with its colon, IPv6 in brackets. */
+/**
+ * A connection's destination in URL form: the protocol includes its colon, and IPv6 addresses are in
+ * brackets.
+ */
 export type Place = { readonly protocol: string; readonly hostname: string; readonly port: string }
 
-/** What curl takes a proxy for that names no port. */
+/** The ports that curl assumes for a proxy URL without one. */
 const PORTS = { http: 1080, https: 443 } as const
 
-/** Reads HTTPS_PROXY, HTTP_PROXY, ALL_PROXY and NO_PROXY as curl does: in small letters they come first. */
+/**
+ * Reads HTTPS_PROXY, HTTP_PROXY, ALL_PROXY and NO_PROXY like curl does: the lower-case variables take
+ * precedence.
+ */
 export const proxiesIn = (environment: Readonly<Record<string, string | undefined>>): Proxies => {
   const read = (name: string): string => (environment[name.toLowerCase()] ?? environment[name] ?? '').trim()
   const all = read('ALL_PROXY')
@@ -30,7 +39,7 @@ export const proxiesIn = (environment: Readonly<Record<string, string | undefine
 
 const ADDRESS = /^(?:(https?):\/\/)?(?:(?!\w+:\/\/)(.*)@)?(\[[\da-f:.]+\]|[\w.-]+)(?::(\d{1,5}))?\/*$/i
 
-/** Reads the address of a proxy; null for what is none, or another kind than HTTP. */
+/** Parses a proxy URL. Returns null if it is invalid or not an HTTP proxy. */
 export const parseProxy = (text: string): ProxyServer | null => {
   const [, scheme = 'http', login, host = '', port] = ADDRESS.exec(text) ?? []
   if (host === '' || Number(port ?? 1) > 65_535) return null
@@ -51,13 +60,13 @@ const decoded = (text: string): string => {
   }
 }
 
-/** A proxy as people are told of it: without its login. */
+/** Formats a proxy's URL for display, without its credentials. */
 export const shownProxy = ({ secure, host, port }: ProxyServer): string =>
   `${secure ? 'https' : 'http'}://${host.includes(':') ? `[${host}]` : host}:${String(port)}`
 
 /**
- * The proxy on the way to a place; null where there is none. This machine itself is always reached directly.
- * Throws RangeError, without repeating it, for a proxy that can't be used.
+ * Returns the proxy to use for a destination, or null to connect directly. Loopback is never proxied. Throws
+ * RangeError for an unusable proxy setting, without echoing its value.
  */
 export const proxyFor = (place: Place, { http, https, except }: Proxies): ProxyServer | null => {
   const isPlain = place.protocol === 'http:'
@@ -89,7 +98,10 @@ const bare = (name: string): string =>
     .replace(/^\[|\]$/g, '')
     .replace(/\.$/, '')
 
-/** An entry is `*`, a network, an address, or a domain with all below it, also as `.example.com`. */
+/**
+ * A NO_PROXY entry is `*`, a CIDR, an address, or a domain including its subdomains (also written
+ * `.example.com`).
+ */
 const holdsHost = (entry: string, host: string): boolean => {
   if (entry === '*') return true
   const address = parseAddress(host)

@@ -17,7 +17,7 @@ import { sign, verify, type SigningKey, type VerifyKey } from './sign.ts'
 
 const MAGIC_LENGTH = 4
 
-/** CHALLENGE as sent: magic and JSON, unsigned; its exact bytes go into the transcript. */
+/** Encodes CHALLENGE as magic bytes and unsigned JSON. Its exact bytes go into the transcript. */
 export const encodeChallenge = (challenge: Challenge): Uint8Array =>
   concat([utf8(HANDSHAKE_MAGIC.challenge), jsonBytes(challenge)])
 
@@ -28,7 +28,7 @@ export const readChallenge = (bytes: Uint8Array): JsonResult<Challenge> => {
   return readJsonAs(challengeSchema, bytes.subarray(MAGIC_LENGTH))
 }
 
-/** ACCEPT as sent: magic, JSON, and a signature that also covers the transcript. */
+/** Encodes ACCEPT as magic bytes, JSON, and a signature that also covers the transcript. */
 export const encodeAccept = (accept: Accept, transcript: Uint8Array, key: SigningKey): Uint8Array =>
   signed(concat([utf8(HANDSHAKE_MAGIC.accept), jsonBytes(accept)]), {
     domain: DOMAINS.accept,
@@ -36,7 +36,7 @@ export const encodeAccept = (accept: Accept, transcript: Uint8Array, key: Signin
     key,
   })
 
-/** REFUSE as sent, signed like ACCEPT. */
+/** Encodes REFUSE, which is signed like ACCEPT. */
 export const encodeRefuse = (refuse: Refuse, transcript: Uint8Array, key: SigningKey): Uint8Array =>
   signed(concat([utf8(HANDSHAKE_MAGIC.refuse), jsonBytes(refuse)]), {
     domain: DOMAINS.refuse,
@@ -44,13 +44,13 @@ export const encodeRefuse = (refuse: Refuse, transcript: Uint8Array, key: Signin
     key,
   })
 
-/** An answer to HELLO that was verified and read. */
+/** The result of verifying and parsing the coordinator's reply to HELLO. */
 export type Answer =
   | { kind: 'accept'; accept: Accept }
   | { kind: 'refuse'; refuse: Refuse }
   | { kind: 'bad'; fault: 'malformed' | 'signature'; reason: string }
 
-/** Verifies ACCEPT or REFUSE under the pinned key and this connection's transcript, and only then reads it. */
+/** Verifies ACCEPT or REFUSE against the pinned key and this connection's transcript before parsing it. */
 export const readAnswer = (bytes: Uint8Array, transcript: Uint8Array, key: VerifyKey): Answer => {
   const end = bytes.length - SIGNATURE_LENGTH
   if (end < MAGIC_LENGTH || end > WIRE_LIMITS.acceptBody + MAGIC_LENGTH) return bad('malformed', 'length')

@@ -5,19 +5,19 @@ import { connect as connectTls } from 'node:tls'
 import { type Proxies, proxyFor } from '../net/proxy.ts'
 import { proxyLogin, tunnelTo } from './tunnel.ts'
 
-/** How something is asked for: `timeoutMs` is the longest silence, `signal` ends all of it. */
+/** `timeoutMs` is an inactivity timeout, and `signal` aborts the entire request. */
 export type Asking = {
   readonly proxies: Proxies
   readonly headers: Readonly<Record<string, string>>
   readonly timeoutMs: number
   readonly signal: AbortSignal
-  /** Makes it a POST. */
+  /** If set, the request is a POST. */
   readonly body?: string
 }
 
 /**
- * Asks for what is at a URL, through the proxy on the way if there is one, and resolves with the answer as it
- * comes, redirects too. Certificates are checked as usual.
+ * Sends an HTTP(S) request, through a proxy if one applies, and verifies certificates normally. Redirects are
+ * not followed.
  */
 export const askFor = async (url: URL, asking: Asking): Promise<IncomingMessage> => {
   const { timeoutMs, signal, body } = asking
@@ -45,7 +45,7 @@ const secureWay = async (url: URL, { proxies, headers, signal }: Asking): Promis
   return { way: { createConnection: () => secured }, headers }
 }
 
-/** A plain request is the proxy's own to make: it gets the whole URL. */
+/** A plain HTTP request is not tunnelled: the proxy receives the full URL and makes the request itself. */
 const plainWay = (url: URL, { proxies, headers }: Asking): Way => {
   const proxy = proxyFor(url, proxies)
   if (proxy === null) return { way: { agent: false }, headers }

@@ -7,7 +7,7 @@ import { tunnelTo } from './tunnel.ts'
 
 const LONGEST = 131_072
 
-/** All that comes until the other side ends the connection. */
+/** Reads until the peer closes the connection. */
 const readAll = (tls: TLSSocket): Promise<Buffer> =>
   new Promise((resolve, reject) => {
     const held: Buffer[] = []
@@ -29,9 +29,9 @@ const bodyOf = (answer: Buffer): Uint8Array => {
 }
 
 /**
- * Asks whoever is at a URL of the coordinator for its succession: for those who know it by an older
- * certificate. Whose answer that is only its signatures tell, so nothing is said but the question. Empty
- * where nobody answers it. By hand, because `node:http` stays in the memory of the resident agent.
+ * Fetches the coordinator's signed key rotation records, for a client that pins an older certificate. The
+ * peer is authenticated only by the records' signatures, so the request carries no secrets. Returns an empty
+ * list on failure. HTTP is written by hand, because `node:http` would stay in the resident agent's memory.
  */
 export const askSuccession = async (
   url: URL,

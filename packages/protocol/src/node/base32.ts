@@ -14,8 +14,8 @@ export const toBase32 = (bytes: Uint8Array): string => {
 }
 
 /**
- * Bytes of lower-case base32, or null: upper case, padding, look-alikes, a length that no byte array has and
- * spare bits that are not zero are all refused, so each byte array has exactly one text.
+ * Decodes lower-case base32. Returns null for upper case, padding, look-alike characters, impossible lengths
+ * and non-zero spare bits, so that each byte array has exactly one encoding.
  */
 export const fromBase32 = (text: string): Uint8Array | null => {
   const bytes = new Uint8Array(Math.floor((text.length * 5) / 8))

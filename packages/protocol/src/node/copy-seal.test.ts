@@ -24,7 +24,7 @@ const sealed = (plain: Uint8Array, key = KEY, snapshot = snapshotOf(plain)): Buf
   ])
 }
 
-/** What opening gives, frame by frame: `ok`, or where it stopped. */
+/** Decrypts a backup frame by frame, stopping at the first failure. */
 const opened = (copy: Uint8Array, key = KEY): { ok: boolean; plain: Buffer } => {
   const opener = copyOpener(copy, key)
   if (opener === null || copy.length !== opener.layout.total) return { ok: false, plain: Buffer.alloc(0) }

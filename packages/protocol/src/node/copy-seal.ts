@@ -8,10 +8,10 @@ import { readJsonAs } from './json-bytes.ts'
 const MAGIC = 'drover-snapshot-1 '
 const CIPHER = 'aes-256-gcm'
 const NEWLINE = 10
-/** Sealed at a time: what the cipher gives back is another copy of it. */
+/** Data is encrypted in small chunks, because the cipher allocates a new buffer for each one. */
 const STRETCH = 65_536
 
-/** The head of a copy: one line of text, the kind of file and what the snapshot's meta.json says. */
+/** A backup's header is one line of text: a format marker followed by the snapshot's meta.json. */
 export const copyHead = (snapshot: Snapshot): Uint8Array => {
   const head = utf8(`${MAGIC}${canonicalJson(snapshot as Json)}\n`)
   if (head.length > COPY_HEAD) throw new RangeError('the head of the copy is too long')
@@ -19,8 +19,8 @@ export const copyHead = (snapshot: Snapshot): Uint8Array => {
 }
 
 /**
- * The snapshot that a copy is of and the length of its head, from its first bytes; null where they are not
- * the head of one.
+ * Returns the snapshot metadata and header length from a backup's first bytes, or null if the header is
+ * invalid.
  */
 export const readCopyHead = (
   bytes: Uint8Array,
@@ -33,17 +33,19 @@ export const readCopyHead = (
 }
 
 /**
- * The key of one copy: from the cluster's key and the whole head, so that no other snapshot, however it is
- * called, has the same, and nothing of the head can be changed. As the SHA-256 of the plain file is in the
- * head, a key seals one file only; so the numbers of the frames are nonces enough, and sealing again gives
- * the same bytes.
+ * Derives a backup's key from the cluster key and the entire header, so each snapshot has its own key and the
+ * header can't be altered. The header includes the plaintext's SHA-256, so a key only ever encrypts one file.
+ * Frame numbers are therefore safe as nonces, and encrypting again gives the same bytes.
  */
 const copyKey = (clusterKey: Uint8Array, head: Uint8Array): Uint8Array => {
   const info = Buffer.concat([utf8('drover snapshot copy 1 '), createHash('sha256').update(head).digest()])
   return new Uint8Array(hkdfSync('sha256', clusterKey, new Uint8Array(), info, 32))
 }
 
-/** Seven zero bytes, the number of the frame, and whether it is the last: one cut off or moved does not open. */
+/**
+ * The nonce is seven zero bytes, the frame index and a last-frame flag, so a truncated or reordered backup
+ * fails to decrypt.
+ */
 const nonceOf = ({ frames }: CopyLayout, index: number): Uint8Array => {
   const nonce = new Uint8Array(12)
   new DataView(nonce.buffer).setUint32(7, index)
@@ -52,21 +54,21 @@ const nonceOf = ({ frames }: CopyLayout, index: number): Uint8Array => {
 }
 
 /**
- * Gives memory back at once that is nobody else's: left to be collected, tens of MB of it would be there at a
- * time.
+ * Frees a buffer immediately if this view owns all of it. Waiting for garbage collection would keep tens of
+ * MB allocated.
  */
 export const freeBytes = ({ buffer, byteLength }: Uint8Array): void => {
   if (buffer instanceof ArrayBuffer && byteLength === buffer.byteLength) buffer.transfer(0)
 }
 
-/** Seals the frames of one copy; the plain bytes must be those that the head names. */
+/** Encrypts the frames of one backup. The plaintext must be the file that the header describes. */
 export type CopySealer = {
   readonly head: Uint8Array
   readonly layout: CopyLayout
   readonly seal: (index: number, plain: Uint8Array) => Uint8Array
 }
 
-/** The sealer of a snapshot's copy, under its cluster's key of 32 bytes. */
+/** `clusterKey` is the cluster's 32-byte backup key. */
 export const copySealer = (snapshot: Snapshot, clusterKey: Uint8Array): CopySealer => {
   const head = copyHead(snapshot)
   const layout = copyLayout(head.length, snapshot.bytes)
@@ -86,13 +88,15 @@ export const copySealer = (snapshot: Snapshot, clusterKey: Uint8Array): CopySeal
   return { head, layout, seal }
 }
 
-/** Opens the frames of one copy; null for bytes that are not that frame of it. */
+/** Decrypts the frames of one backup. `open` returns null if a frame fails authentication. */
 export type CopyOpener = {
   readonly layout: CopyLayout
   readonly open: (index: number, sealed: Uint8Array) => Uint8Array | null
 }
 
-/** The opener of a copy with this head, under its cluster's key; null where it is no head. */
+/**
+ * Creates a decryptor from a backup's first bytes and the cluster key. Returns null if the header is invalid.
+ */
 export const copyOpener = (
   start: Uint8Array,
   clusterKey: Uint8Array,

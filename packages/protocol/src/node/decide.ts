@@ -1,34 +1,40 @@
 import type { EnrolmentRecord, HelloBody, NodeState, RefuseCode } from '../wire/handshake.ts'
 
-/** A host whose key has proved itself: raw keys, what it says of itself, and the address it came from. */
+/**
+ * A HELLO whose signature has been verified: the host's raw keys, its self-description and its remote
+ * address.
+ */
 export type Greeting = { nodePub: Uint8Array; sealPub: Uint8Array; body: HelloBody; remoteAddress: string }
 
-/** A host that also proved a join token, named by its id; nothing is spent yet. */
+/** A HELLO from a host that also proved possession of a join token. The token has not been consumed yet. */
 export type EnrolGreeting = Greeting & { tokenId: string }
 
 /**
- * A host that comes back. `claimed` is the record that it presented, already verified as our own signature
- * over this very key, or null where it presented none: a coordinator that was set back to an older state
- * takes a host with a record in again, and answers `unknown-node` (never `revoked`) to an unknown one
- * without.
+ * A HELLO from a returning host. `claimed` is its enrolment record, already verified as signed by this
+ * coordinator for this key, or null if it sent none. A coordinator restored from an older backup re-admits a
+ * host that has a record, and replies `unknown-node` (never `revoked`) to an unknown host without one.
  */
 export type ResumeGreeting = Greeting & { claimed: EnrolmentRecord | null }
 
-/** What was decided about a host; `serial` and `enrolledAt` (ms since 1970) go into its enrolment record. */
+/**
+ * The decision to admit or reject a host. `serial` and `enrolledAt` (ms since 1970) go into its enrolment
+ * record.
+ */
 export type Decision =
   | { ok: true; nodeId: string; state: NodeState; serial: number; enrolledAt: number }
   | { ok: false; code: RefuseCode; retryAfterMs: number }
 
-/** Who may come in: answered by whatever keeps tokens and nodes. */
+/** Decides which hosts may connect. It is implemented by the code that stores tokens and hosts. */
 export type Decide = {
   /**
-   * The public half of a join token by its id, null where there is none; expiry and uses are judged by
+   * Returns a join token's public key, or null if the id is unknown. Expiry and remaining uses are checked by
    * `enrol`.
    */
   tokenKey: (tokenId: string) => Promise<Uint8Array | null>
   /**
-   * Spends the token and inserts the node in one transaction; a repeat by the same key within 10 minutes
-   * gives the same node again. Must be durable when it resolves, because the host is told right after.
+   * Consumes the token and inserts the host in one transaction. A repeat with the same key within 10 minutes
+   * returns the same host. The write must be durable when this resolves, because the host is notified
+   * immediately afterwards.
    */
   enrol: (greeting: EnrolGreeting) => Promise<Decision>
   /** Recognises a host by its key. */

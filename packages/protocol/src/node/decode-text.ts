@@ -1,4 +1,4 @@
-/** UTF-16 without its mark: every second byte of plain text is zero. */
+/** Detects UTF-16 without a byte order mark, where every second byte of ASCII text is zero. */
 const zeroBytes = (bytes: Uint8Array): 'utf-16le' | 'utf-16be' | null => {
   const head = bytes.subarray(0, 256)
   const share = (first: number): number => {
@@ -16,8 +16,8 @@ const encodingOf = (bytes: Uint8Array): string => {
 }
 
 /**
- * The text of a file or of what was pasted, however it was saved: UTF-8 or UTF-16 with or without a byte
- * order mark, else Windows-1252. The mark isn't part of it.
+ * Decodes a file or pasted text as UTF-8 or UTF-16, with or without a byte order mark, falling back to
+ * Windows-1252. The byte order mark is removed.
  */
 export const decodeText = (bytes: Uint8Array): string => {
   try {

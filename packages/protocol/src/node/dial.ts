@@ -1,12 +1,15 @@
 import { connect } from 'node:net'
 import type { Probed } from '../messages/probe.ts'
 
-/** How a port answered, and after how many microseconds; null where it did not. */
+/**
+ * The outcome of a TCP connection attempt and its latency in microseconds, which is null if there was no
+ * response.
+ */
 export type Dialled = Pick<Probed['results'][number], 'outcome' | 'connectUs'>
-/** Opens one new TCP connection and closes it at once. */
+/** Opens a new TCP connection and closes it immediately. */
 export type Dial = (to: { readonly ip: string; readonly port: number }) => Promise<Dialled>
 
-/** From which address to dial (null: any), and for how many ms at most. */
+/** The source address (null for any) and timeout of a connection attempt. */
 export type DialOptions = { readonly from: string | null; readonly withinMs: number }
 
 const BY_CODE: Readonly<Record<string, Dialled['outcome']>> = {
@@ -16,8 +19,8 @@ const BY_CODE: Readonly<Record<string, Dialled['outcome']>> = {
 }
 
 /**
- * Makes what dials as a witness does: a port where nothing listens was reached too, so its reset counts, and
- * its time.
+ * Creates a dialler for probes. A connection reset also proves that the port is reachable, so its latency is
+ * recorded too.
  */
 export const makeDial =
   ({ from, withinMs }: DialOptions): Dial =>
@@ -36,5 +39,5 @@ export const makeDial =
       socket.once('error', ({ code }: NodeJS.ErrnoException) => end(BY_CODE[code ?? ''] ?? 'unreachable'))
     })
 
-/** Dials from any address, 3 s at most. */
+/** Dials from any source address, with a 3 s timeout. */
 export const dial: Dial = makeDial({ from: null, withinMs: 3_000 })

@@ -4,14 +4,17 @@ import { fromText, toText } from './bytes.ts'
 import { jsonBytes, readJsonAs } from './json-bytes.ts'
 import { sign, verify, type SigningKey, type VerifyKey } from './sign.ts'
 
-/** The coordinator's lasting word that a key is a node; the same record always gives the same bytes. */
+/**
+ * Signs the coordinator's permanent record that a key belongs to an enrolled host. The same record always
+ * gives the same bytes.
+ */
 export const signEnrolment = (record: EnrolmentRecord, key: SigningKey): SignedEnrolment => {
   const { nodeId, nodePub, serial, at } = record
   const bytes = jsonBytes({ nodeId, nodePub, serial, at })
   return { record: toText(bytes), signature: toText(sign(DOMAINS.enrolment, [bytes], key)) }
 }
 
-/** The record, or null where the signature is not by this key or the bytes are not a record. */
+/** Returns the enrolment record, or null if the signature or the content is invalid. */
 export const openEnrolment = (signed: SignedEnrolment, key: VerifyKey): EnrolmentRecord | null => {
   const bytes = fromText(signed.record)
   const signature = fromText(signed.signature)

@@ -3,16 +3,16 @@ import { askFor, type Asking } from './ask-for.ts'
 
 const REDIRECTS = 5
 
-/** How to ask, and which address is the answer itself. */
+/** Request options, plus `endsAt` to stop at a redirect to a matching URL. */
 export type Following = Asking & { readonly endsAt?: (url: URL) => boolean }
 
-/** Whoever is on the way of plain http can change what is said; on this machine nobody is. */
+/** Plain HTTP can be tampered with in transit, except on loopback. */
 export const isPlain = (url: string): boolean =>
   url.startsWith('http:') && !['127.0.0.1', 'localhost', '[::1]'].includes(new URL(url).hostname)
 
 /**
- * The answer after at most five redirects, each asked for through the proxy on its way, if there is one. One
- * that leads to where it ends is the answer.
+ * Follows up to five redirects, choosing the proxy for each one. A redirect to a URL that matches `endsAt` is
+ * returned instead of followed.
  */
 export const followRedirects = async (
   from: URL,

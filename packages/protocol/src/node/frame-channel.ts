@@ -2,7 +2,7 @@ import type { Direction } from '../wire/frame-head.ts'
 import { decodeFrame, encodeFrame, type FrameContent, type FrameResult } from './frame.ts'
 import type { SigningKey, VerifyKey } from './sign.ts'
 
-/** One end of an open session: `sends` is the direction of what this end writes. */
+/** Options for one end of an open session. `sends` is the direction in which this end writes. */
 export type FrameChannelOptions = {
   sends: Direction
   sessionId: Uint8Array
@@ -12,13 +12,16 @@ export type FrameChannelOptions = {
 
 /** Both directions of a session with their sequence numbers, which start at 1 and rise by 1. */
 export type FrameChannel = {
-  /** Bytes of the next frame to send. */
+  /** Encodes and signs the next outgoing frame. */
   seal: (content: FrameContent) => Uint8Array
-  /** The next frame received; after a refusal the session is over and must be closed with its code. */
+  /**
+   * Verifies and decodes the next incoming frame. After a failure, the session must be closed with the
+   * returned code.
+   */
   open: (bytes: Uint8Array) => FrameResult
 }
 
-/** A channel for one session; keep it no longer than the connection. */
+/** Creates the frame channel for one session. It must not outlive the connection. */
 export const createFrameChannel = (options: FrameChannelOptions): FrameChannel => {
   const { sends, sessionId, key, peer } = options
   const receives: Direction = sends === 'a2c' ? 'c2a' : 'a2c'

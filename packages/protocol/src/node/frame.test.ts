@@ -15,7 +15,7 @@ const id = '11111111-1111-4111-8111-111111111111'
 const content: FrameContent = { kind: 'data', header: { t: 'note', id }, body: utf8('{"n":1}') }
 const frame = (seq = 1): Uint8Array => encodeFrame(content, { ...expected, seq }, agent)
 
-/** A frame of any header text and any head, rightly signed. */
+/** Builds a correctly signed frame with arbitrary header text and fixed fields. */
 const signedRaw = (
   headerText: string | Uint8Array,
   change: (view: DataView) => void = () => undefined,
@@ -167,7 +167,10 @@ function seeded(seed: number): (below: number) => number {
   }
 }
 
-/** Changes bytes, cuts, doubles or swaps parts, with a lean towards the head, where the lengths are. */
+/**
+ * Randomly changes, truncates, duplicates or moves bytes, favouring the start of the frame, where the lengths
+ * are.
+ */
 function mutate(original: Uint8Array, next: (below: number) => number): Uint8Array {
   const bytes = new Uint8Array(original)
   const at = next(3) === 0 ? next(FRAME_OFFSETS.header) : next(bytes.length)

@@ -16,16 +16,16 @@ import { concat, utf8, viewOf } from './bytes.ts'
 import { jsonBytes, readJsonAs } from './json-bytes.ts'
 import { sign, verify, type SigningKey, type VerifyKey } from './sign.ts'
 
-/** What a frame says, apart from its sequence number; `body` is raw bytes. */
+/** A frame's content, excluding its sequence number. `body` is raw bytes. */
 export type FrameContent = { kind: FrameKind; header: FrameHeader; body: Uint8Array }
 
-/** The session that a frame belongs to and the direction it travels in; both are part of what is signed. */
+/** A frame's session and direction. The signature covers both. */
 export type FrameSession = { direction: Direction; sessionId: Uint8Array }
 
-/** A frame that was verified and read, or the close code and a reason that names no content. */
+/** A verified and decoded frame, or a close code and a reason that doesn't quote the frame. */
 export type FrameResult = { ok: true; frame: FrameContent } | { ok: false; close: CloseCode; reason: string }
 
-/** The bytes of a frame, signed with `key`; throws RangeError where header or body is over its limit. */
+/** Encodes and signs a frame. Throws RangeError if the header or body exceeds its limit. */
 export const encodeFrame = (
   content: FrameContent,
   session: FrameSession & { seq: number },
@@ -45,10 +45,7 @@ export const encodeFrame = (
   return concat([unsigned, sign(domainOf(session.direction), [session.sessionId, unsigned], key)])
 }
 
-/**
- * Verifies a frame of this session and sequence number over its received bytes, and only then reads its
- * header.
- */
+/** Verifies a frame's signature, session and sequence number before parsing its header. */
 export const decodeFrame = (
   bytes: Uint8Array,
   expected: FrameSession & { seq: number },
@@ -89,7 +86,9 @@ const readHead = (bytes: Uint8Array): Head | Refused => {
   return { ok: true, kind, headerLength, seq: view.getBigUint64(FRAME_OFFSETS.seq) }
 }
 
-/** Another digit after `DRV` is another version of the layout; anything else is no frame at all. */
+/**
+ * `DRV` followed by a different digit is another version of the frame layout. Any other magic is malformed.
+ */
 const magicFault = (bytes: Uint8Array): CloseCode | null => {
   const magic = Buffer.from(bytes.subarray(0, FRAME_MAGIC.length)).toString('latin1')
   if (magic === FRAME_MAGIC) return null

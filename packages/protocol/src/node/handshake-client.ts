@@ -11,12 +11,12 @@ import { sign, type SigningKey, type VerifyKey } from './sign.ts'
 import { tokenSigningKey, type Token } from './token.ts'
 import { sessionIdOf, transcriptHash } from './transcript.ts'
 
-/** How a host comes in: with a join token once, with its enrolment record ever after. */
+/** A host authenticates with a join token the first time, and with its enrolment record afterwards. */
 export type Entry = { mode: 'enrol'; token: Token } | { mode: 'resume'; enrolment: SignedEnrolment | null }
 
 /**
- * What a client handshake needs: keys, the pinned coordinator, facts, the TLS pin seen, a fresh 32-byte
- * nonce, and the wall clock in ms for display.
+ * The inputs of a client handshake: keys, the pinned coordinator key, host facts, the observed TLS pin, a
+ * fresh 32-byte nonce, and the wall clock in ms (for display only).
  */
 export type ClientHandshakeOptions = {
   node: SigningKey
@@ -29,20 +29,26 @@ export type ClientHandshakeOptions = {
   wallTime: number
 }
 
-/** Why a client gives up on a connection. A key mismatch is an alarm: the pin is kept, nothing falls back. */
+/**
+ * The reason that a client aborts a handshake. A key mismatch is a security alarm: the client keeps its pin
+ * and doesn't fall back.
+ */
 export type ClientFault = 'malformed' | 'version' | 'coordinator-key-mismatch'
 
-/** What to do after a message: send bytes, use the open session, heed a signed refusal, or close. */
+/**
+ * The client's next action after a handshake message: send bytes, use the open session, handle a signed
+ * refusal, or close.
+ */
 export type ClientStep =
   | { do: 'send'; bytes: Uint8Array }
   | { do: 'open'; accept: Accept; sessionId: Uint8Array }
   | { do: 'refused'; refuse: Refuse }
   | { do: 'fail'; close: CloseCode; fault: ClientFault; reason: string }
 
-/** The agent's side of a handshake: give it each message received, do what it says. */
+/** The agent's side of the handshake. Pass it each received message and perform the returned step. */
 export type ClientHandshake = { receive: (bytes: Uint8Array) => ClientStep }
 
-/** A handshake for one connection; it says nothing before CHALLENGE came. */
+/** Creates the client handshake for one connection. It sends nothing until CHALLENGE arrives. */
 export const createClientHandshake = (options: ClientHandshakeOptions): ClientHandshake => {
   let transcript: Uint8Array | null = null
   return {
@@ -105,8 +111,8 @@ const readReply = (
 }
 
 /**
- * What a signed ACCEPT may still get wrong: another session, another version, or a record for another key or
- * node.
+ * Checks a correctly signed ACCEPT for a wrong session, an unsupported version, or a record for another key
+ * or host.
  */
 const acceptFault = (
   options: ClientHandshakeOptions,

@@ -18,13 +18,22 @@ import { sealKeyFault } from './points.ts'
 import { verify, verifyKey, type SigningKey, type VerifyKey } from './sign.ts'
 import { sessionIdOf, transcriptHash } from './transcript.ts'
 
-/** The coordinator as agents know it: its key, the TLS pins it serves, and whether a proxy ends TLS before it. */
+/**
+ * The coordinator's identity towards agents: its key, its TLS pins, and whether a proxy terminates TLS in
+ * front of it.
+ */
 export type ServerIdentity = { key: SigningKey; tlsPins: readonly string[]; behindProxy: boolean }
 
-/** What ACCEPT tells every agent; `serverTime` and `epoch` are read at the moment of the answer. */
+/**
+ * The session parameters that ACCEPT sends to every agent. `serverTime` and `epoch` are read when the reply
+ * is built.
+ */
 export type SessionOffer = Pick<Accept, 'endpoints' | 'epoch' | 'limits' | 'serverTime'>
 
-/** What a server handshake needs; `budget` is asked once before signatures are checked, false closes 4429. */
+/**
+ * The inputs of a server handshake. `budget` is called once before signatures are checked, and false closes
+ * the connection with code 4429.
+ */
 export type ServerHandshakeOptions = {
   identity: ServerIdentity
   bootId: string
@@ -35,7 +44,7 @@ export type ServerHandshakeOptions = {
   decide: Decide
 }
 
-/** A node that was let in; its session is open only when its first frame has verified. */
+/** A host that passed the handshake. Its session opens only once its first frame has been verified. */
 export type Admitted = {
   nodeId: string
   state: NodeState
@@ -45,18 +54,18 @@ export type Admitted = {
   hello: HelloBody
 }
 
-/** What to do after HELLO: send the signed answer, or close without a word. */
+/** The coordinator's next action after HELLO: send a signed reply, or close without replying. */
 export type ServerStep =
   | { do: 'accept'; bytes: Uint8Array; admitted: Admitted }
   | { do: 'refuse'; bytes: Uint8Array; code: RefuseCode; close: CloseCode }
   | { do: 'close'; close: CloseCode; reason: string }
 
-/** The coordinator's side of a handshake: send `challenge`, give `hello` the one message that may follow. */
+/** The coordinator's side of the handshake. Send `challenge`, then pass the single reply to `hello`. */
 export type ServerHandshake = { challenge: Uint8Array; hello: (bytes: Uint8Array) => Promise<ServerStep> }
 
 /**
- * A handshake for one connection. Cheap checks come first; nothing is parsed before the node's signature
- * held.
+ * Creates the server handshake for one connection. Cheap checks run first, and no JSON is parsed until the
+ * host's signature is verified.
  */
 export const createServerHandshake = (options: ServerHandshakeOptions): ServerHandshake => {
   const { identity, bootId, nonceC } = options
@@ -88,7 +97,7 @@ type Refusal = { code: RefuseCode; retryAfterMs: number }
 
 const closed = (close: CloseCode, reason: string): Closed => ({ do: 'close', close, reason })
 
-/** Size, version, nonce echo, budget, keys, signature, and then the body: in this order. */
+/** Checks the size, version, nonce echo, rate budget, keys, signature and body, in that order. */
 const proveHello = (options: ServerHandshakeOptions, bytes: Uint8Array): Proved | Closed => {
   const split = splitHello(bytes)
   if (!split.ok) return closed(split.close, 'hello')
@@ -130,7 +139,8 @@ const decideOn = async (options: ServerHandshakeOptions, proved: Proved): Promis
   if (hello.tokenId === null)
     return options.decide.resume({ ...greeting, claimed: claimedRecord(options, proved) })
   const known = await options.decide.tokenKey(hello.tokenId)
-  // An unknown id costs the same verification as a known one: the coordinator's own key stands in.
+  // An unknown token id is verified against the coordinator's own key, so that it takes as long as a known
+  // one.
   const key = verifyKey(known ?? options.identity.key.publicKey)
   const signature = hello.tokenSignature ?? new Uint8Array()
   const holds = key !== null && verify(DOMAINS.helloToken, [hello.unsigned], { signature, key })

@@ -105,7 +105,7 @@ const helloFor = (challenge: Uint8Array, change: Partial<ClientHandshakeOptions>
   sent(client(change).receive(challenge))
 const closeOf = (step: ServerStep): number | 'accept' => (step.do === 'accept' ? 'accept' : step.close)
 
-/** HELLO with its body or head rewritten and signed anew by the node: lies that a real key tells. */
+/** Modifies a HELLO and re-signs it with the host's key, to test invalid content under a valid signature. */
 const resigned = (hello: Uint8Array, change: (unsigned: Uint8Array) => Uint8Array): Uint8Array => {
   const split = splitHello(hello)
   const unsigned = change(split.ok ? new Uint8Array(split.hello.unsigned) : fail('hello'))

@@ -21,7 +21,7 @@ export type HelloHead = {
   nonceA: Uint8Array
 }
 
-/** HELLO taken apart but not yet trusted: `unsigned` is what both signatures cover. */
+/** A parsed but unverified HELLO. `unsigned` holds the bytes that both signatures cover. */
 export type HelloParts = HelloHead & {
   body: Uint8Array
   unsigned: Uint8Array
@@ -29,7 +29,7 @@ export type HelloParts = HelloHead & {
   tokenSignature: Uint8Array | null
 }
 
-/** HELLO without its signatures. */
+/** Encodes HELLO without its signatures. */
 export const encodeHello = (head: HelloHead, body: Uint8Array): Uint8Array => {
   const fixed = new Uint8Array(HELLO_OFFSETS.body)
   const view = viewOf(fixed)
@@ -45,7 +45,7 @@ export const encodeHello = (head: HelloHead, body: Uint8Array): Uint8Array => {
   return concat([fixed, body])
 }
 
-/** Takes HELLO apart by its fixed offsets, or says the close code. */
+/** Splits HELLO at its fixed offsets, or returns a close code if it is malformed. */
 export const splitHello = (
   bytes: Uint8Array,
 ): { ok: true; hello: HelloParts } | { ok: false; close: CloseCode } => {
@@ -89,7 +89,7 @@ const modeOf = (bytes: Uint8Array): HelloMode | null => {
   return code === HELLO_MODES.resume ? 'resume' : null
 }
 
-/** The token's id on enrolment, null on resume, undefined where the ten bytes are neither. */
+/** Returns the token id when enrolling, null when resuming, and undefined if the ten bytes are invalid. */
 const tokenIdOf = (bytes: Uint8Array, mode: HelloMode): string | null | undefined => {
   const raw = bytes.subarray(HELLO_OFFSETS.tokenId, HELLO_OFFSETS.tokenId + TOKEN_ID_LENGTH)
   if (mode === 'resume') return raw.every((byte) => byte === 0) ? null : undefined

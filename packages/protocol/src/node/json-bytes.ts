@@ -2,19 +2,19 @@ import type * as z from 'zod'
 import { parseStrictJson } from '../strict-json.ts'
 import { fromUtf8, utf8 } from './bytes.ts'
 
-/** A value read from bytes, or a short reason that never echoes them. */
+/** A parsed value, or a short error reason that never echoes the input. */
 export type JsonResult<T> = { ok: true; value: T } | { ok: false; reason: string }
 
 /**
- * UTF-8 bytes of a value's JSON; these bytes are what gets signed and stored, nothing is written twice. Half
- * a character, which a text that was cut may end with and no peer reads, becomes U+FFFD.
+ * Encodes a value as UTF-8 JSON. These exact bytes are signed and stored, so a value is never serialised
+ * twice. A lone surrogate, which truncated text can end with and peers reject, becomes U+FFFD.
  */
 export const jsonBytes = (value: unknown): Uint8Array => {
   const text = JSON.stringify(value)
   return utf8(HALF.test(text) ? JSON.stringify(value, whole) : text)
 }
 
-/** JSON.stringify writes a lone surrogate, and nothing else, as such an escape. */
+/** JSON.stringify produces this kind of escape only for lone surrogates. */
 const HALF = /\\ud[89a-f]/
 const whole = (_key: string, value: unknown): unknown =>
   typeof value === 'string' ? value.toWellFormed() : value
@@ -27,7 +27,10 @@ export const readJson = (bytes: Uint8Array): JsonResult<unknown> => {
   return parsed.ok ? parsed : { ok: false, reason: `json ${parsed.reason} at ${String(parsed.at)}` }
 }
 
-/** Reads strict JSON from UTF-8 bytes and checks it against a schema; the reason names the path only. */
+/**
+ * Parses strict JSON from UTF-8 bytes and validates it against a schema. A validation error names only the
+ * path, not the value.
+ */
 export const readJsonAs = <T>(schema: z.ZodType<T>, bytes: Uint8Array): JsonResult<T> => {
   const read = readJson(bytes)
   if (!read.ok) return read

@@ -14,13 +14,13 @@ export const generateSigningPair = (): RawKeyPair => {
   return { publicKey: rawPublicKey(privateKey), secret: rawPrivateKey(privateKey) }
 }
 
-/** A fresh X25519 pair that secrets are sealed to. */
+/** Generates an X25519 key pair for receiving encrypted secrets. */
 export const generateSealPair = (): RawKeyPair => {
   const { privateKey } = generateKeyPairSync('x25519')
   return { publicKey: rawPublicKey(privateKey), secret: rawPrivateKey(privateKey) }
 }
 
-/** The X25519 pair of a scalar of 32 bytes. */
+/** Derives an X25519 key pair from a 32-byte scalar. */
 export const sealPairFrom = (secret: Uint8Array): RawKeyPair => ({
   publicKey: rawPublicKey(privateKeyObject('x25519', secret)),
   secret,
@@ -35,7 +35,10 @@ export const keyText = (raw: Uint8Array): string => {
   return body + checksum(body)
 }
 
-/** The raw key of such a text, or null where the text is not exactly right or the key is not a good point. */
+/**
+ * Parses the output of `formatPublicKey`. Returns null if the text is malformed or the key is not a valid
+ * curve point.
+ */
 export const parseKeyText = (text: string): Uint8Array | null => {
   const end = PREFIX.length + BODY_LENGTH
   if (text.length !== end + CHECKSUM_LENGTH || !text.startsWith(PREFIX)) return null
@@ -44,7 +47,7 @@ export const parseKeyText = (text: string): Uint8Array | null => {
   return raw !== null && raw.length === KEY_LENGTH && signKeyFault(raw) === null ? raw : null
 }
 
-/** The short form shown to people: four groups of four hex digits of the raw key's SHA-256. */
+/** A short fingerprint for display: four groups of four hex digits from the key's SHA-256. */
 export const keyFingerprint = (raw: Uint8Array): string => {
   const hex = createHash('sha256').update(raw).digest('hex').slice(0, 16)
   return (hex.match(/.{4}/g) ?? []).join('-')

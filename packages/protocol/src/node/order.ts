@@ -5,18 +5,18 @@ import { fromText, toText } from './bytes.ts'
 import { readJsonAs } from './json-bytes.ts'
 import { sign, verify, type SigningKey, type VerifyKey } from './sign.ts'
 
-/** An order that was verified and read; `bytes` and `signature` are what a journal keeps. */
+/** The result of verifying and parsing an order. The journal stores `bytes` and `signature`. */
 export type OpenedOrder<T> =
   | { ok: true; order: T; bytes: Uint8Array; signature: Uint8Array }
   | { ok: false; reason: 'encoding' | 'signature' | 'content' }
 
-/** Signs an order's exact bytes under the order domain and puts both into their wire form. */
+/** Signs an order's exact bytes and encodes the order and signature for the wire. */
 export const signOrder = (bytes: Uint8Array, key: SigningKey): SignedOrderText => ({
   order: toText(bytes),
   signature: toText(sign(DOMAINS.order, [bytes], key)),
 })
 
-/** Verifies an order by the coordinator's key over its exact bytes, and only then reads it by the schema. */
+/** Verifies the coordinator's signature over an order's exact bytes before parsing it with the schema. */
 export const openOrder = <T>(
   signed: SignedOrderText,
   key: VerifyKey,

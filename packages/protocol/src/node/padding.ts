@@ -4,8 +4,8 @@ const STEP = 256
 const LENGTH_BYTES = 4
 
 /**
- * A text behind its length (32 bit), filled with zeros to a multiple of 256 bytes, so that its size says
- * little.
+ * Prefixes bytes with their 32-bit length and zero-pads them to a multiple of 256 bytes, to hide their exact
+ * size.
  */
 export const pad = (bytes: Uint8Array): Uint8Array => {
   const length = new Uint8Array(LENGTH_BYTES)
@@ -14,7 +14,7 @@ export const pad = (bytes: Uint8Array): Uint8Array => {
   return concat([length, bytes, new Uint8Array(Math.ceil(used / STEP) * STEP - used)])
 }
 
-/** What `pad` was given, or null where length or filling are not exactly what `pad` writes. */
+/** Reverses `pad`. Returns null unless the length and padding are exactly what `pad` writes. */
 export const unpad = (padded: Uint8Array): Uint8Array | null => {
   if (padded.length < STEP || padded.length % STEP !== 0) return null
   const end = LENGTH_BYTES + viewOf(padded).getUint32(0)

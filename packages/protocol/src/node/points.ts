@@ -10,7 +10,7 @@ import { concat } from './bytes.ts'
 
 const fromHex = (hex: string): Uint8Array => new Uint8Array(Buffer.from(hex, 'hex'))
 
-/** DER that comes before a raw key: RFC 8410 SubjectPublicKeyInfo and PKCS#8, Ed25519 then X25519. */
+/** The DER prefixes for raw Ed25519 and X25519 keys: SubjectPublicKeyInfo and PKCS#8 (RFC 8410). */
 const DER = {
   ed25519: { pub: fromHex('302a300506032b6570032100'), priv: fromHex('302e020100300506032b657004220420') },
   x25519: { pub: fromHex('302a300506032b656e032100'), priv: fromHex('302e020100300506032b656e04220420') },
@@ -19,7 +19,7 @@ const DER = {
 /** The two curves in use. */
 export type Curve = keyof typeof DER
 
-/** A raw 32-byte public key as a key object; says nothing about whether the point is a good one. */
+/** Wraps a raw 32-byte public key in a KeyObject, without validating the point. */
 export const publicKeyObject = (curve: Curve, raw: Uint8Array): KeyObject =>
   createPublicKey({ key: Buffer.from(concat([DER[curve].pub, raw])), format: 'der', type: 'spki' })
 
@@ -58,17 +58,23 @@ export const SMALL_ORDER_ENCODINGS: readonly string[] = [
   `ee${'ff'.repeat(31)}`,
 ]
 
-/** Why a public key is not taken. */
+/** The reason that a public key is rejected. */
 export type KeyFault = 'length' | 'non-canonical' | 'small-order'
 
-/** What is wrong with an Ed25519 public key, or null: 32 bytes, y below 2^255-19, not of small order. */
+/**
+ * Returns the problem with an Ed25519 public key, or null if it is valid: 32 bytes, y below 2^255-19, and not
+ * of small order.
+ */
 export const signKeyFault = (raw: Uint8Array): KeyFault | null => {
   if (raw.length !== KEY_LENGTH) return 'length'
   if (SMALL_ORDER_ENCODINGS.includes(Buffer.from(raw).toString('hex'))) return 'small-order'
   return isBelowPrime(raw) ? null : 'non-canonical'
 }
 
-/** What is wrong with an X25519 public key, or null: a trial exchange must not give the all-zero secret. */
+/**
+ * Returns the problem with an X25519 public key, or null if it is valid. A test key exchange must not give
+ * the all-zero secret.
+ */
 export const sealKeyFault = (raw: Uint8Array): KeyFault | null => {
   if (raw.length !== KEY_LENGTH) return 'length'
   if (((raw[31] ?? 0) & 0x80) !== 0 || !isBelowPrime(raw)) return 'non-canonical'

@@ -14,14 +14,15 @@ const insideSchema = z.strictObject({
   secret: z.union([z.literal(''), blobText(MAX_SEALED_SECRET)]),
 })
 
-/** A secret that was opened, or why not. */
+/** A decrypted secret, or the reason that decryption failed. */
 export type OpenedSeal =
   | { ok: true; secret: Uint8Array }
   | { ok: false; reason: 'malformed' | 'not-for-this-key' | 'context' }
 
 /**
- * Seals a secret of up to 16 KiB to an X25519 key: ephemeral key 32, nonce 24, `nacl.box` of context and
- * secret, padded. Throws RangeError for a secret too long or a key that is not safe to seal to.
+ * Encrypts a secret of up to 16 KiB to an X25519 key. The output is a 32-byte ephemeral key, a 24-byte nonce,
+ * and a `nacl.box` of the padded context and secret. Throws RangeError if the secret is too long or the key
+ * is unsafe.
  */
 export const sealSecret = async (
   secret: Uint8Array,
@@ -39,7 +40,7 @@ export const sealSecret = async (
   return sealed
 }
 
-/** Opens a sealed secret and refuses it unless its context equals the expected one in every field. */
+/** Decrypts a sealed secret, and rejects it unless its context matches the expected one in every field. */
 export const openSealed = async (
   sealed: Uint8Array,
   ctx: SealContext,
@@ -65,14 +66,17 @@ const readInside = (padded: Uint8Array): { ctx: SealContext; secret: Uint8Array 
   return secret === null ? null : { ctx: read.value.ctx, secret }
 }
 
-/** Encrypts a secret for storage under a 32-byte key: nonce 24, `nacl.secretbox` of row id and secret. */
+/**
+ * Encrypts a secret for storage with a 32-byte key. The output is a 24-byte nonce and a `nacl.secretbox` of
+ * the row id and secret.
+ */
 export const boxAtRest = async (secret: Uint8Array, rowId: string, key: Uint8Array): Promise<Uint8Array> => {
   const { secretbox } = await loadNacl()
   const nonce = new Uint8Array(randomBytes(NONCE))
   return concat([nonce, secretbox(concat([rowPrefix(rowId), secret]), nonce, key)])
 }
 
-/** The stored secret, or null where key or row id is not the one it was stored under, or a bit has changed. */
+/** Decrypts a stored secret. Returns null if the key or row id is wrong, or the data was modified. */
 export const openAtRest = async (
   stored: Uint8Array,
   rowId: string,
@@ -97,5 +101,7 @@ const orderedContext = (ctx: SealContext): SealContext => ({
   sealSerial: ctx.sealSerial,
 })
 
-/** Loaded at the first use: a resident process that never seals does not pay for it. */
+/**
+ * tweetnacl is loaded on first use, so that a long-running process that never encrypts doesn't pay for it.
+ */
 const loadNacl = async (): Promise<typeof import('tweetnacl')> => (await import('tweetnacl')).default

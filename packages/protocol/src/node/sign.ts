@@ -25,12 +25,12 @@ export const verifyKey = (raw: Uint8Array): VerifyKey | null =>
 export const sign = (domain: Domain, parts: readonly Uint8Array[], key: SigningKey): Uint8Array =>
   new Uint8Array(signNative(null, signedInput(domain, parts), key.key))
 
-/** A signature and the key it should be by. */
+/** A signature and the key to verify it with. */
 export type SignedBy = { signature: Uint8Array; key: VerifyKey | SigningKey }
 
 /**
- * Whether the signature holds over domain, a zero byte and the parts; false for any signature of another
- * length.
+ * Verifies a signature over the domain, a zero byte and the parts. Returns false if the signature has the
+ * wrong length.
  */
 export const verify = (domain: Domain, parts: readonly Uint8Array[], by: SignedBy): boolean => {
   if (by.signature.length !== SIGNATURE_LENGTH) return false

@@ -6,19 +6,22 @@ import { jsonBytes, readJsonAs } from './json-bytes.ts'
 import { sign, verify, verifyKey, type SigningKey, type VerifyKey } from './sign.ts'
 
 /**
- * What a coordinator is known by: its signing key and the pin of its certificate. `serial` 0: as the install
- * line, or the login, said.
+ * The coordinator identity that a client pins: its signing key and certificate pin. `serial` 0 is the
+ * identity from the join command or login.
  */
 export type KnownAs = { readonly key: VerifyKey; readonly pin: string; readonly serial: number }
 
-/** A coordinator's word on what it is known by from now on, by the key that it was known by until then. */
+/**
+ * Signs a succession record, which announces the coordinator's new key and certificate pin, with its previous
+ * key.
+ */
 export const signSuccession = (record: SuccessionRecord, key: SigningKey): string => {
   const { serial, key: next, pin } = record
   const bytes = jsonBytes({ serial, key: next, pin })
   return toText(concat([sign(DOMAINS.rotateCoordinator, [bytes], key), bytes]))
 }
 
-/** The record, or null where it is not by this key or is none. */
+/** Returns the succession record, or null if it is malformed or not signed by this key. */
 export const openSuccession = (blob: string, key: VerifyKey): SuccessionRecord | null => {
   const all = fromText(blob)
   if (all === null) return null
@@ -37,8 +40,8 @@ const next = (known: KnownAs, blob: string): KnownAs | null => {
 }
 
 /**
- * All that a coordinator was known by since `from`, by what it has said, the oldest word first. What is by
- * another key, or older than what is known, counts for nothing.
+ * Returns every identity that the coordinator has had since `from`, oldest first. Records with a wrong
+ * signature or an older serial are ignored.
  */
 export const allSuccessors = (from: KnownAs, chain: readonly string[]): readonly [KnownAs, ...KnownAs[]] => {
   const all: [KnownAs, ...KnownAs[]] = [from]
@@ -49,6 +52,9 @@ export const allSuccessors = (from: KnownAs, chain: readonly string[]): readonly
   return all
 }
 
-/** What a coordinator is known by after all that it has said; the same object where that changes nothing. */
+/**
+ * Returns the coordinator's latest identity after applying its succession records, or the same object if none
+ * apply.
+ */
 export const followSuccession = (from: KnownAs, chain: readonly string[]): KnownAs =>
   allSuccessors(from, chain).at(-1) ?? from

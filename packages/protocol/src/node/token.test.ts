@@ -11,7 +11,9 @@ const faultOf = (input: string): TokenFault | 'ok' => {
   return result.ok ? 'ok' : result.fault
 }
 
-/** Numbers as in the list of hostile join tokens; those left out need a store, a socket or a file. */
+/**
+ * The numbers refer to the list of hostile join tokens. The missing cases need a store, a socket or a file.
+ */
 const TABLE: readonly (readonly [name: string, input: string, fault: TokenFault | 'ok'])[] = [
   ['1 empty', '', 'empty'],
   ['2 whitespace', ' \t', 'empty'],

@@ -7,16 +7,19 @@ import { signingKey, type SigningKey } from './sign.ts'
 
 const PREFIXES = { join: 'drvj1', api: 'drvp1' } as const
 
-/** What a token is for; the kind is part of its text and of every check. */
+/** A token's purpose, which is encoded in its text and verified by every check. */
 export type TokenKind = keyof typeof PREFIXES
 
-/** A token in its parts: an id of ten base32 characters and a 32-byte secret. */
+/** A parsed token: an id of ten base32 characters and a 32-byte secret. */
 export type Token = { readonly kind: TokenKind; readonly id: string; readonly secret: Uint8Array }
 
-/** Why a text is not a token of the wanted kind; a k3s token pasted by mistake is a secret that was shown. */
+/**
+ * The reason that a text is not a token of the expected kind. A k3s token pasted by mistake is reported
+ * specifically, because that secret has been exposed.
+ */
 export type TokenFault = 'empty' | 'not-a-token' | 'other-kind' | 'checksum' | 'k3s-token' | 'bootstrap-token'
 
-/** The token, or why not; the text is never echoed. */
+/** The parsed token, or the reason that parsing failed. The input is never echoed. */
 export type TokenResult = { ok: true; token: Token } | { ok: false; fault: TokenFault }
 
 /** A fresh token of a kind, from the system's random source. */
@@ -37,7 +40,9 @@ const TEXT_LENGTH = PREFIXES.join.length + TOKEN_ID_LENGTH + SECRET_LENGTH + CHE
 const SHAPE =
   /^(?<body>(?<prefix>drv[a-z]1)_(?<id>[a-z2-7]{10})_(?<secret>[a-z2-7]{52}))_(?<sum>[a-z2-7]{4})$/
 
-/** Reads a token; takes exactly one trailing newline off and refuses everything else that is not its one text. */
+/**
+ * Parses a token. One trailing newline is allowed; otherwise the text must be in exactly the canonical form.
+ */
 export const parseToken = (kind: TokenKind, input: string): TokenResult => {
   if (input.length > TEXT_LENGTH + 1) return { ok: false, fault: foreignFault(input) }
   const text = input.endsWith('\n') ? input.slice(0, -1) : input
@@ -61,8 +66,8 @@ const foreignFault = (text: string): TokenFault => {
 }
 
 /**
- * The key by which a join token's holder proves it without sending it; derived by HKDF-SHA256 from the
- * secret.
+ * Derives, with HKDF-SHA256, the signing key with which a host proves that it has a join token without
+ * sending the secret.
  */
 export const tokenSigningKey = (token: Token): SigningKey =>
   signingKey(

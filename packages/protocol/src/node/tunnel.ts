@@ -2,7 +2,7 @@ import { connect, type Socket } from 'node:net'
 import { connect as connectTls } from 'node:tls'
 import { type Place, type Proxies, proxyFor, type ProxyServer, shownProxy } from '../net/proxy.ts'
 
-/** Where a tunnel ends: what the proxy connects to, and it alone looks the name up. */
+/** The proxy and destination of a tunnel. Only the proxy resolves the destination's name. */
 export type Tunnel = {
   readonly proxy: ProxyServer
   readonly url: Place
@@ -11,14 +11,13 @@ export type Tunnel = {
 
 const LONGEST_ANSWER = 16_384
 
-/** The value of Proxy-Authorization for a proxy that has a login. */
+/** Returns the Proxy-Authorization header value, or null if the proxy has no credentials. */
 export const proxyLogin = ({ login }: ProxyServer): string | null =>
   login === null ? null : `Basic ${Buffer.from(login).toString('base64')}`
 
 /**
- * A connection through a proxy (CONNECT; RFC 9110, 9.3.6), on which nothing has been said yet. Rejects with
- * what the proxy answers, or how it failed. By hand, because `node:http` stays in the memory of the resident
- * agent.
+ * Opens a CONNECT tunnel through a proxy (RFC 9110, 9.3.6), and rejects with the proxy's response or the
+ * connection error. HTTP is written by hand, because `node:http` would stay in the resident agent's memory.
  */
 export const openTunnel = ({ proxy, url, signal }: Tunnel): Promise<Socket> =>
   new Promise((resolve, reject) => {
@@ -42,7 +41,8 @@ export const openTunnel = ({ proxy, url, signal }: Tunnel): Promise<Socket> =>
       if (end < 0) return held.length > LONGEST_ANSWER ? settle("doesn't speak HTTP") : undefined
       const fault = faultOf(held.toString('latin1', 0, end), to)
       settle(fault)
-      // only now that nobody listens: else it would come in again here
+      // Push the extra bytes back only after the data listener is removed, or they would be delivered here
+      // again.
       if (fault === null && held.length > end + 4) socket.unshift(held.subarray(end + 4))
     }
     socket.on('data', took).once('close', closed).once('error', failed)
@@ -62,7 +62,10 @@ const faultOf = (head: string, to: string): string | null => {
   return `refuses to connect to ${to} (${status})`
 }
 
-/** A tunnel to a place through the proxy on the way, or null where there is none. Throws as both do. */
+/**
+ * Opens a tunnel if a proxy applies to the destination, otherwise returns null. Errors from `proxyFor` and
+ * `openTunnel` propagate.
+ */
 export const tunnelTo = async (url: Place, proxies: Proxies, signal: AbortSignal): Promise<Socket | null> => {
   const proxy = proxyFor(url, proxies)
   return proxy === null ? null : openTunnel({ proxy, url, signal })

@@ -3,8 +3,8 @@ import { HostIdSchema } from '../ids.ts'
 import { defineRequest } from './request.ts'
 
 /**
- * The end of a cluster; `without`: hosts that are gone for good and stay as they are. `release`: for Drover
- * alone, k3s keeps running on its hosts.
+ * A request to delete a cluster. `without` lists permanently lost hosts, which are left untouched. With
+ * `release`, Drover only stops managing the cluster and k3s keeps running.
  */
 export const deleteClusterRequest = defineRequest({
   kind: 'delete-cluster',

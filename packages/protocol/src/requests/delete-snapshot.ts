@@ -3,7 +3,7 @@ import { HostIdSchema } from '../ids.ts'
 import { SnapshotNameSchema } from '../snapshot.ts'
 import { defineRequest } from './request.ts'
 
-/** The end of a snapshot; without a host it goes from every server that has one of this name. */
+/** A request to delete a snapshot. If no host is given, it is deleted from every server that has it. */
 export const deleteSnapshotRequest = defineRequest({
   kind: 'delete-snapshot',
   needsApproval: true,

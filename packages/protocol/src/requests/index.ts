@@ -7,7 +7,7 @@ import { restoreRequest } from './restore.ts'
 import { rotateRequest } from './rotate.ts'
 import { snapshotRequest } from './snapshot.ts'
 
-/** The catalogue of what people can ask for once. */
+/** The catalogue of one-off operations that a user can request. */
 export const REQUESTS = {
   kubeconfig: kubeconfigRequest,
   'delete-cluster': deleteClusterRequest,
@@ -17,12 +17,9 @@ export const REQUESTS = {
   rotate: rotateRequest,
 } as const
 
-/** The kind of a request. */
 export type RequestKind = keyof typeof REQUESTS
-/** What a request of one kind holds. */
 export type RequestParams<K extends RequestKind> = z.infer<(typeof REQUESTS)[K]['params']>
 
-/** A request of one kind. */
 export type RequestOf<K extends RequestKind> = {
   readonly id: RequestId
   readonly kind: K
@@ -31,5 +28,8 @@ export type RequestOf<K extends RequestKind> = {
   readonly askedAt: Time
   readonly state: 'open' | 'done' | 'refused' | 'withdrawn'
 }
-/** Something asked once; one rule serves it until it is done. Imperatives never become stored step lists. */
+/**
+ * A one-off operation that a single planner rule handles until it is done. A request is never expanded into a
+ * stored list of steps.
+ */
 export type Request = { readonly [K in RequestKind]: RequestOf<K> }[RequestKind]

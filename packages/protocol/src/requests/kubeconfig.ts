@@ -3,7 +3,7 @@ import { HostIdSchema } from '../ids.ts'
 import { Key32Schema } from '../order.ts'
 import { defineRequest } from './request.ts'
 
-/** A kubeconfig, sealed to the key of who asks; through the server that was named, or any. */
+/** A request for a kubeconfig, encrypted to the requester's key. It uses the given server, or any server. */
 export const kubeconfigRequest = defineRequest({
   kind: 'kubeconfig',
   needsApproval: false,

@@ -4,8 +4,8 @@ import { SnapshotNameSchema, SnapshotSchema } from '../snapshot.ts'
 import { defineRequest } from './request.ts'
 
 /**
- * A snapshot in the place of the cluster's data. `fetch`: all of it, where it comes from a copy; `without`:
- * servers that are gone for good.
+ * A request to replace the cluster's data with a snapshot. `fetch` holds the snapshot's metadata if it must
+ * be downloaded from a backup, and `without` lists permanently lost servers.
  */
 export const restoreRequest = defineRequest({
   kind: 'restore',

@@ -2,7 +2,7 @@ import * as z from 'zod'
 import { ROTATIONS } from '../rotation.ts'
 import { defineRequest } from './request.ts'
 
-/** New certificates, tokens or keys in the place of those that a cluster has. */
+/** A request to rotate a cluster's certificates, tokens or keys. */
 export const rotateRequest = defineRequest({
   kind: 'rotate',
   needsApproval: true,

@@ -2,7 +2,7 @@ import * as z from 'zod'
 import { HostIdSchema } from '../ids.ts'
 import { defineRequest } from './request.ts'
 
-/** A snapshot now; `failed`: servers that could not take it. */
+/** A request to take a snapshot now. `failed` lists the servers that could not take it. */
 export const snapshotRequest = defineRequest({
   kind: 'snapshot',
   needsApproval: false,

@@ -2,7 +2,10 @@ import * as z from 'zod'
 import { NameSchema, TimeSchema } from '../ids.ts'
 import { API_ROLES } from '../roles.ts'
 
-/** Whose a token is: what lists and events call them. Plain letters, so that nobody looks like somebody else. */
+/**
+ * The name of a token's owner, as shown in lists and events. It is limited to ASCII to prevent look-alike
+ * names.
+ */
 export const PersonSchema = z
   .string()
   .regex(
@@ -12,7 +15,7 @@ export const PersonSchema = z
 
 const RoleSchema = z.enum(API_ROLES)
 
-/** Minutes that an API token lasts at most: a year. */
+/** An API token is valid for one year at most. */
 const LONGEST = 525_600
 
 /** Body of POST /access: what the new API token allows. */
@@ -29,10 +32,9 @@ export const AccessBodySchema = z
     cluster: NameSchema.optional().describe('the only cluster it is for; default: that of your own token'),
   })
   .meta({ id: 'AccessBody' })
-/** See {@link AccessBodySchema}. */
 export type AccessBody = z.infer<typeof AccessBodySchema>
 
-/** What an API token allows, whom, and until when; never its secret. */
+/** An API token's owner, permissions and expiry. The secret is never included. */
 export const AccessSchema = z
   .strictObject({
     id: z.string(),
@@ -45,10 +47,11 @@ export const AccessSchema = z
     revokedAt: TimeSchema.nullable(),
   })
   .meta({ id: 'Access' })
-/** See {@link AccessSchema}. */
 export type Access = z.infer<typeof AccessSchema>
 
-/** Answer of POST /access, shown once: what `drover login` reads, and what the token allows. */
+/**
+ * Response of POST /access, shown only once: the data that `drover login` reads, and the token's permissions.
+ */
 export const LoginSchema = z
   .strictObject({
     url: z.string(),
@@ -59,5 +62,4 @@ export const LoginSchema = z
     access: AccessSchema,
   })
   .meta({ id: 'Login' })
-/** See {@link LoginSchema}. */
 export type Login = z.infer<typeof LoginSchema>

@@ -2,16 +2,15 @@ import * as z from 'zod'
 import { NameSchema } from '../ids.ts'
 import { type Json, JsonSchema } from '../json.ts'
 
-/** The longest manifest, in characters. */
 export const MAX_MANIFEST = 524_288
-/** The largest request with a spec and its files, in bytes. */
+/** The size limit for a request that contains a spec and its files. */
 export const MAX_SPEC_REQUEST = 1_048_576
 
-/** What is wrong with a manifest over the limit, and what to do about it. */
+/** The error text for an oversized manifest, including the remedy. */
 export const MANIFEST_TOO_LONG =
   'is larger than 512 KiB, the limit for a manifest: split it into two add-ons, or install it with a HelmChart object or kubectl'
 
-/** Any JSON; the API's description has no place for a schema that refers to itself. */
+/** Any JSON value. It is not a recursive schema, because the OpenAPI description can't represent one. */
 const ValueSchema = z
   .unknown()
   .refine(
@@ -19,7 +18,7 @@ const ValueSchema = z
     'must be text, numbers, true, false, lists or keys',
   ) as z.ZodType<Json>
 
-/** Something that runs on the cluster, and what it is to be like. */
+/** An add-on in a cluster spec: software to run on the cluster, with its settings. */
 export const AddonSpecSchema = z.strictObject({
   name: NameSchema.describe('one that Drover knows, such as metallb, or any other with a manifest'),
   version: z
@@ -59,5 +58,4 @@ export const AddonSpecSchema = z.strictObject({
     .optional()
     .describe('the Kubernetes objects that it consists of, as YAML'),
 })
-/** See {@link AddonSpecSchema}. */
 export type AddonSpec = z.infer<typeof AddonSpecSchema>

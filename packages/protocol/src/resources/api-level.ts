@@ -20,7 +20,7 @@ export const TokenApiLevelSchema = z
   })
   .meta({ id: 'TokenApiLevel' })
 
-/** The API levels that requests get when they name none. */
+/** The default API levels, for requests that don't specify one. */
 export const ApiLevelsSchema = z
   .strictObject({
     newest: z.int().describe('the newest level that this coordinator has'),
@@ -28,5 +28,4 @@ export const ApiLevelsSchema = z
     tokens: z.array(TokenApiLevelSchema).describe('valid tokens that have a default of their own'),
   })
   .meta({ id: 'ApiLevels' })
-/** See {@link ApiLevelsSchema}. */
 export type ApiLevels = z.infer<typeof ApiLevelsSchema>

@@ -16,10 +16,9 @@ export const ArtifactSchema = z
     addedAt: TimeSchema,
   })
   .meta({ id: 'Artifact' })
-/** See {@link ArtifactSchema}. */
 export type Artifact = z.infer<typeof ArtifactSchema>
 
-/** Answer of DELETE /artifacts/:sha256; `usedBy`: clusters whose hosts install it. */
+/** Response of DELETE /artifacts/:sha256. `usedBy` lists the clusters whose hosts install the file. */
 export const ArtifactRemovedSchema = z.strictObject({
   removed: Sha256Schema,
   usedBy: z.array(ClusterNameSchema),

@@ -4,7 +4,7 @@ import { AuditHeadsSchema } from '../messages/audit-heads.ts'
 import { EventSeqSchema } from './event.ts'
 import { ListQuerySchema } from './list-query.ts'
 
-/** One line of the audit log. A request has two: before anything is done for it, and how it ended. */
+/** One audit log entry. Each request has two: one written before it is executed, and one with its outcome. */
 export const AuditEntrySchema = z
   .strictObject({
     seq: z.int(),
@@ -25,14 +25,12 @@ export const AuditEntrySchema = z
     digest: z.string().describe('SHA-256 of all other fields, as JSON with sorted keys and no spaces'),
   })
   .meta({ id: 'AuditEntry' })
-/** See {@link AuditEntrySchema}. */
 export type AuditEntry = z.infer<typeof AuditEntrySchema>
 
-/** What a host was told of the audit log since it enrolled. */
+/** The audit log heads that a host has received since it enrolled. */
 export const AuditWitnessSchema = z
   .strictObject({ host: z.string(), heads: AuditHeadsSchema.nullable().describe("null: it didn't answer") })
   .meta({ id: 'AuditWitness' })
-/** See {@link AuditWitnessSchema}. */
 export type AuditWitness = z.infer<typeof AuditWitnessSchema>
 
 /** Query of GET …/audit. */
@@ -57,7 +55,7 @@ export const LogQuerySchema = z.strictObject({
   host: NameSchema.optional(),
 })
 
-/** What people and Drover did, newest first, a hundred at a time. */
+/** A page of up to 100 actions by users and by Drover, newest first. */
 export const LogSchema = z
   .strictObject({
     entries: z.array(
@@ -75,5 +73,4 @@ export const LogSchema = z
     earlier: z.string().nullable(),
   })
   .meta({ id: 'Log' })
-/** One line of {@link LogSchema}. */
 export type LogEntry = z.infer<typeof LogSchema>['entries'][number]

@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import { ClusterNameSchema, TimeSchema } from '../ids.ts'
 
-/** Certificates that end, of one host, one cluster or the coordinator. */
+/** The certificate expiry dates of one host, one cluster or the coordinator. */
 export const CertificatesShownSchema = z
   .strictObject({
     cluster: ClusterNameSchema.nullable().describe("null: the coordinator's own"),
@@ -23,5 +23,4 @@ export const CertificatesShownSchema = z
       .describe("each of them, by its file below k3s's data folder; empty where there is only one"),
   })
   .meta({ id: 'Certificates' })
-/** See {@link CertificatesShownSchema}. */
 export type CertificatesShown = z.infer<typeof CertificatesShownSchema>

@@ -32,12 +32,12 @@ export const TaintSchema = z.strictObject({
   effect: z.enum(['NoSchedule', 'PreferNoSchedule', 'NoExecute']),
 })
 
-/** As Linux takes it, but nothing that begins like an address or an option. */
+/** Any interface name that Linux accepts, unless it starts like an IP address or a command-line option. */
 const interfaceName = z.string().regex(/^(?!-|\d+\.\d+\.)[\p{L}\p{N}!-.;-@[-`{-~]{1,15}$/u)
 
 const cidr = z.union([z.cidrv4(), z.cidrv6()])
 
-/** Which hosts: by name, or by labels that were given at enrolment. */
+/** Selects hosts by name, or by the labels that they got at enrolment. */
 const selector = { names: z.array(NameSchema).min(1).max(1000).optional(), select: LabelsSchema.optional() }
 
 const marks = {
@@ -87,13 +87,13 @@ const reason = z
   .string()
   .regex(/^[^\p{Cc}\p{Cf}\p{Zl}\p{Zp}]{3,200}$/u, 'must be a reason of 3 to 200 characters on one line')
 
-/** What is refused unless the spec says why it is meant. */
+/** Risky settings that Drover rejects unless the spec gives a reason for them. */
 const AcceptedSchema = z.strictObject({
   even: reason.optional().describe('your reason for an even number of servers'),
   distance: reason.optional().describe('your reason for servers more than 100 ms apart'),
 })
 
-/** One address for the API, which one of the servers always has. */
+/** A virtual IP for the Kubernetes API, which one of the servers always holds. */
 const VipSchema = z.strictObject({
   address: z.ipv4().describe('a free address of the network that the servers are in'),
   by: z
@@ -102,7 +102,7 @@ const VipSchema = z.strictObject({
     .describe('what keeps it on a server that works: a pod on each of them, or a service of each host'),
 })
 
-/** What the user wants of one cluster. */
+/** The desired state of one cluster. */
 export const ClusterSpecSchema = z
   .strictObject({
     cluster: ClusterNameSchema,
@@ -204,17 +204,15 @@ export const ClusterSpecSchema = z
     agentOptions: z.record(z.string(), ConfigValueSchema).default({}).describe('options for agents only'),
   })
   .meta({ id: 'ClusterSpec' })
-/** See {@link ClusterSpecSchema}. */
 export type ClusterSpec = z.infer<typeof ClusterSpecSchema>
 
-/** How many servers a spec asks for. */
 export const serversOf = ({ servers: { names, count } }: Pick<ClusterSpec, 'servers'>): number =>
   names?.length ?? count
 
-/** How many MB etcd's data may take on each server of a cluster of this spec. */
+/** Returns the etcd storage quota per server for a spec, in MB. */
 export const etcdQuotaMb = ({ etcd }: Pick<ClusterSpec, 'etcd'>): number =>
   etcd === undefined ? ETCD_QUOTA_MB : etcd.quotaGb * 1024
 
-/** Where a cluster of this spec keeps its objects. */
+/** Returns the spec's datastore. The default is SQLite for one server and etcd for more. */
 export const datastoreOf = (spec: Pick<ClusterSpec, 'datastore' | 'servers'>): 'sqlite' | 'etcd' =>
   spec.datastore ?? (serversOf(spec) > 1 ? 'etcd' : 'sqlite')

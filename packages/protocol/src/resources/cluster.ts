@@ -9,7 +9,6 @@ import { EtcdShownSchema } from './etcd-shown.ts'
 import { FindingSchema, WaitSchema } from './forecast.ts'
 import { MANIFEST_TOO_LONG, MAX_MANIFEST } from './addon-spec.ts'
 
-/** A cluster as shown. */
 export const ClusterSchema = z
   .strictObject({
     name: ClusterNameSchema,
@@ -81,10 +80,12 @@ export const ClusterSchema = z
     createdAt: TimeSchema,
   })
   .meta({ id: 'Cluster' })
-/** See {@link ClusterSchema}. */
 export type Cluster = z.infer<typeof ClusterSchema>
 
-/** Body of POST …/forecast: the YAML text as the user wrote it, so that faults name its lines. */
+/**
+ * Body of POST …/forecast. The spec is sent as the original YAML text, so that errors can refer to its line
+ * numbers.
+ */
 export const ForecastBodySchema = z.strictObject({
   spec: z.string().max(1_000_000),
   files: z
@@ -105,12 +106,9 @@ export const ForecastQuerySchema = z.strictObject({
 })
 /** Body of POST …/adoption: names of the hosts on which the cluster runs. */
 export const AdoptionBodySchema = z.strictObject({ from: z.array(NameSchema).min(1).max(1000) })
-/** A spec that says what runs on these hosts, as YAML with comments. */
+/** A generated spec, as commented YAML, that describes the k3s already running on the hosts. */
 export const AdoptionSchema = z.strictObject({ spec: z.string() }).meta({ id: 'Adoption' })
-/**
- * Body of POST …/deletion: the cluster's name, typed, and names of hosts that are away and that it is deleted
- * without.
- */
+/** Body of POST …/deletion: the cluster's name as confirmation, and the unreachable hosts to skip. */
 export const DeletionBodySchema = z.strictObject({
   confirm: z.string().max(64),
   without: z.array(NameSchema).max(1000).default([]),
@@ -120,8 +118,8 @@ export const DeletionBodySchema = z.strictObject({
     .describe('true: k3s and its data stay as they are, and only Drover lets go of the cluster'),
 })
 /**
- * Body of POST …/kubeconfig: the X25519 key to seal the answer to, as base64url, and the server to go
- * through, by name, where the API endpoint is not wanted.
+ * Body of POST …/kubeconfig: the base64url X25519 key to encrypt the kubeconfig to, and optionally a server
+ * to use instead of the API endpoint.
  */
 export const KubeconfigBodySchema = z.strictObject({ sealTo: Key32Schema, server: NameSchema.optional() })
 /** Body of POST …/rotation. */
@@ -131,7 +129,7 @@ export const RotationBodySchema = z.strictObject({
 /** Body of POST …/approve. */
 export const ApproveBodySchema = z.strictObject({ hash: z.string().regex(/^[0-9a-f]{64}$/) })
 
-/** A request as shown; `answer` holds a sealed kubeconfig once it is there. */
+/** A one-off request as the API returns it. `answer` holds the encrypted kubeconfig once it is available. */
 export const RequestShownSchema = z
   .strictObject({
     id: z.string(),
@@ -144,5 +142,4 @@ export const RequestShownSchema = z
     answer: z.string().nullable(),
   })
   .meta({ id: 'Request' })
-/** See {@link RequestShownSchema}. */
 export type RequestShown = z.infer<typeof RequestShownSchema>

@@ -6,7 +6,7 @@ import { SaidSchema } from '../said.ts'
 /** The component that is named in the path of …/logs/:component. */
 export const LogComponentSchema = z.enum(LOG_COMPONENTS)
 
-/** Query of …/logs/:component: from how long ago on, and how many lines at most. */
+/** Query of …/logs/:component: the maximum age and number of lines. */
 export const ComponentLogsQuerySchema = z.strictObject({
   since: z
     .string()
@@ -22,7 +22,7 @@ export const ComponentLogsQuerySchema = z.strictObject({
     .default('200'),
 })
 
-/** The log lines of one component, merged by the time that each host gave them. */
+/** One component's log lines from all hosts, merged by each host's timestamps. */
 export const ComponentLogsSchema = z.strictObject({
   component: LogComponentSchema,
   lines: z.array(
@@ -41,5 +41,4 @@ export const ComponentLogsSchema = z.strictObject({
     .describe('hosts of which there are no lines here, and why'),
   more: z.boolean().describe('there are more lines since then than were asked for'),
 })
-/** See {@link ComponentLogsSchema}. */
 export type ComponentLogs = z.infer<typeof ComponentLogsSchema>

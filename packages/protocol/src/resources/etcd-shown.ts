@@ -27,7 +27,7 @@ const member = z.strictObject({
   seenAt: TimeSchema.nullable().describe('when its host last reported it'),
 })
 
-/** The members of a cluster's etcd, and how many of them may be lost. */
+/** A cluster's etcd members, and how many of them can fail. */
 export const EtcdShownSchema = z
   .strictObject({
     members: z.array(member),
@@ -39,5 +39,4 @@ export const EtcdShownSchema = z
     electionMs: z.int(),
   })
   .meta({ id: 'Etcd' })
-/** See {@link EtcdShownSchema}. */
 export type EtcdShown = z.infer<typeof EtcdShownSchema>

@@ -3,8 +3,8 @@ import { TimeSchema } from '../ids.ts'
 import { SaidSchema } from '../said.ts'
 
 /**
- * One thing that happened; sent as a server-sent event with `seq` as its id, so that a reader can go on after
- * a cut.
+ * An entry in the event stream. It is sent as a server-sent event with `seq` as its id, so that a client can
+ * resume after a disconnect.
  */
 export const EventSchema = z
   .strictObject({
@@ -16,10 +16,9 @@ export const EventSchema = z
     said: SaidSchema,
   })
   .meta({ id: 'Event' })
-/** See {@link EventSchema}. */
 export type Event = z.infer<typeof EventSchema>
 
-/** Answer of GET /health. */
+/** Response of GET /health. */
 export const HealthSchema = z
   .strictObject({
     status: z.enum(['ok', 'degraded']),
@@ -31,9 +30,9 @@ export const HealthSchema = z
   })
   .meta({ id: 'Health' })
 
-/** The number of an event, as text. */
+/** An event's sequence number, as a string. */
 export const EventSeqSchema = z.string().regex(/^\d{1,15}$/)
-/** Query of GET …/events: the last event that the reader has. */
+/** Query of GET …/events: the last event that the client has received. */
 export const EventQuerySchema = z.strictObject({
   after: EventSeqSchema.meta({ type: 'integer', format: 'int64' })
     .optional()

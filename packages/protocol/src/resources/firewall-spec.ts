@@ -9,8 +9,8 @@ const ports = z.union([
 ])
 
 /**
- * Who may reach what of a cluster's hosts from outside; whatever is not said here, and is not the cluster's
- * own, is closed.
+ * The firewall section of a spec. Inbound traffic is blocked unless it is listed here or the cluster itself
+ * needs it.
  */
 export const FirewallSpecSchema = z.strictObject({
   admins: z
@@ -50,5 +50,4 @@ export const FirewallSpecSchema = z.strictObject({
     .default(60)
     .describe('seconds until new rules roll back if no test confirms them'),
 })
-/** See {@link FirewallSpecSchema}. */
 export type FirewallSpec = z.infer<typeof FirewallSpecSchema>

@@ -3,7 +3,7 @@ import { ClusterNameSchema, TimeSchema } from '../ids.ts'
 import { ScheduleNameSchema } from '../schedule/schedule.ts'
 import { SnapshotNameSchema } from '../snapshot.ts'
 
-/** One planned time of a schedule on a host: what became of it, or that it is the next. */
+/** One past or upcoming run of a snapshot schedule on a host. */
 export const FiringShownSchema = z
   .strictObject({
     cluster: ClusterNameSchema,
@@ -21,5 +21,4 @@ export const FiringShownSchema = z
     message: z.string().nullable().describe('why the last attempt took no snapshot'),
   })
   .meta({ id: 'Firing' })
-/** See {@link FiringShownSchema}. */
 export type FiringShown = z.infer<typeof FiringShownSchema>

@@ -8,7 +8,7 @@ const TouchSchema = z.strictObject({
   how: z.enum(['made', 'changed', 'removed']),
 })
 
-/** A wait as shown: what, on whom (host names), what ends it, since when. */
+/** A wait as the API returns it: the reason, the host names, the end condition and the start time. */
 export const WaitSchema = z
   .strictObject({
     key: z.string(),
@@ -20,10 +20,8 @@ export const WaitSchema = z
     since: TimeSchema.nullable(),
   })
   .meta({ id: 'Wait' })
-/** See {@link WaitSchema}. */
 export type WaitShown = z.infer<typeof WaitSchema>
 
-/** A finding as shown. */
 export const FindingSchema = z
   .strictObject({ level: z.enum(['fatal', 'asks', 'note']), said: SaidSchema, on: z.array(z.string()) })
   .meta({ id: 'Finding' })
@@ -46,7 +44,7 @@ const LineSchema = z.strictObject({
   tolerates: z.int(),
 })
 
-/** A stored forecast: what would be done, in phases, with reasons; approved by `hash`. */
+/** A stored plan: its steps in phases, with the reason for each. It is approved by its `hash`. */
 export const ForecastSchema = z
   .strictObject({
     id: ForecastIdSchema,
@@ -77,5 +75,4 @@ export const ForecastSchema = z
     findings: z.array(FindingSchema),
   })
   .meta({ id: 'Forecast' })
-/** See {@link ForecastSchema}. */
 export type ForecastShown = z.infer<typeof ForecastSchema>

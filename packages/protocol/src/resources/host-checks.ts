@@ -23,10 +23,9 @@ const CheckShownSchema = z.strictObject({
   fix: z.string().nullable().describe('what to do, with the command'),
   step: z.string().nullable().describe('the step by which Drover fixes it itself; null: people do'),
 })
-/** See {@link HostChecksSchema}. */
 export type CheckShown = z.infer<typeof CheckShownSchema>
 
-/** What a host has, and lacks, for k3s. */
+/** The results of checking whether a host meets the requirements of k3s. */
 export const HostChecksSchema = z
   .strictObject({
     host: NameSchema,
@@ -42,5 +41,4 @@ export const HostChecksSchema = z
     checks: z.array(CheckShownSchema),
   })
   .meta({ id: 'HostChecks' })
-/** See {@link HostChecksSchema}. */
 export type HostChecks = z.infer<typeof HostChecksSchema>

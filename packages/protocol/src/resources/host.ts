@@ -19,7 +19,10 @@ const FirewallShownSchema = z.strictObject({
 
 const aged = z.record(z.string(), TimeSchema)
 
-/** A host as the API shows it; `seenAt` tells the age of each fact, `stale` names those too old to plan on. */
+/**
+ * A host as the API returns it. `seenAt` gives the time of each fact, and `stale` lists the facts that are
+ * too old for planning.
+ */
 export const HostSchema = z
   .strictObject({
     id: HostIdSchema,
@@ -55,10 +58,9 @@ export const HostSchema = z
       .nullable(),
   })
   .meta({ id: 'Host' })
-/** See {@link HostSchema}. */
 export type Host = z.infer<typeof HostSchema>
 
-/** Body of POST …/replacement: who takes the host's place where the spec has names. */
+/** Body of POST …/replacement: the replacement host, for a spec that lists hosts by name. */
 export const ReplacementBodySchema = z.strictObject({ with: NameSchema.optional() })
 
 /** Query of GET …/logs: the unit, and how many of its last lines. */
@@ -70,5 +72,5 @@ export const LogsQuerySchema = z.strictObject({
     .meta({ type: 'integer', minimum: 1, maximum: 999 })
     .default('200'),
 })
-/** The last lines of a unit on a host. */
+/** The latest log lines of a systemd unit on a host. */
 export const LogsSchema = z.strictObject({ host: z.string(), unit: z.string(), lines: z.array(z.string()) })

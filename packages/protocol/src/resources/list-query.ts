@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import { ClusterNameSchema, RunIdSchema } from '../ids.ts'
 
-/** Query of every list: how many items at most, from its beginning. */
+/** The query that all list routes accept: the maximum number of items. */
 export const ListQuerySchema = z.strictObject({
   limit: z
     .string()
@@ -11,7 +11,7 @@ export const ListQuerySchema = z.strictObject({
     .describe('at most this many, from the beginning of the list'),
 })
 
-/** Query of the list of runs, which goes on for a year: its pages, and those of one cluster. */
+/** Query of the run list, which covers a year and so supports paging and filtering by cluster. */
 export const RunsQuerySchema = ListQuerySchema.extend({
   cluster: ClusterNameSchema.optional().describe('only runs of this cluster'),
   before: RunIdSchema.optional().describe(

@@ -47,7 +47,6 @@ const LiveClusterSchema = z
     findings: z.array(FindingSchema),
   })
   .meta({ id: 'LiveCluster' })
-/** A cluster in the live picture. */
 export type LiveCluster = z.infer<typeof LiveClusterSchema>
 
 const LiveHostSchema = z
@@ -84,10 +83,9 @@ const LiveHostSchema = z
     fsyncUs: z.int().nullable(),
   })
   .meta({ id: 'LiveHost' })
-/** A host in the live picture. */
 export type LiveHost = z.infer<typeof LiveHostSchema>
 
-/** All clusters and hosts at one moment, in short. */
+/** A compact point-in-time view of all clusters and hosts. */
 export const LiveSchema = z
   .strictObject({
     seq: z.int().describe('follow the changes after this one'),
@@ -98,10 +96,12 @@ export const LiveSchema = z
     hosts: z.array(LiveHostSchema),
   })
   .meta({ id: 'Live' })
-/** See {@link LiveSchema}. */
 export type Live = z.infer<typeof LiveSchema>
 
-/** Whole entries that have changed, and the names of those that are gone; without any, a beat. */
+/**
+ * An update to the overview: the complete entries that changed, and the names of those removed. An empty
+ * update is a heartbeat.
+ */
 export type LiveChange = {
   readonly after: number
   readonly seq: number

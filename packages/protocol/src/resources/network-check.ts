@@ -32,7 +32,7 @@ const PathSchema = z.strictObject({
   pod: z.boolean().nullable().describe('whether a full-size packet reached a pod there; null: it has none'),
 })
 
-/** What the hosts of a cluster found when they probed each other. */
+/** The results of a cluster's hosts probing each other. */
 export const NetworkCheckSchema = z
   .strictObject({
     cluster: ClusterNameSchema,
@@ -43,7 +43,6 @@ export const NetworkCheckSchema = z
     findings: z.array(FindingSchema),
   })
   .meta({ id: 'NetworkCheck' })
-/** See {@link NetworkCheckSchema}. */
 export type NetworkCheck = z.infer<typeof NetworkCheckSchema>
-/** The way from one host to another, as it was measured. */
+/** The measured network path from one host to another. */
 export type NetworkPath = NetworkCheck['paths'][number]

@@ -11,10 +11,10 @@ const ShapeSchema = z.strictObject({
   version: z.string(),
   tolerates: z.int(),
 })
-/** What a cluster is like, before a plan or after it. */
+/** A cluster's servers, agents, datastore and version, before or after a plan. */
 export type ClusterShape = z.infer<typeof ShapeSchema>
 
-/** A plan without its steps: what it does, and what became of it. */
+/** A summary of a plan and its outcome, without the individual steps. */
 export const OutlineSchema = z
   .strictObject({
     id: ForecastIdSchema,
@@ -42,7 +42,6 @@ export const OutlineSchema = z
       .nullable(),
   })
   .meta({ id: 'Outline' })
-/** See {@link OutlineSchema}. */
 export type Outline = z.infer<typeof OutlineSchema>
 
 /** Query of GET …/forecasts. */
@@ -51,7 +50,7 @@ export const OutlinesQuerySchema = ListQuerySchema.extend({
   approved: z.enum(['yes']).optional().describe('only those that were approved'),
 })
 
-/** A spec as text, with what has to go with it when it is planned again. */
+/** A spec's text, together with the files needed to plan it again. */
 export const SpecTextSchema = z
   .strictObject({
     text: z.string(),
@@ -59,5 +58,4 @@ export const SpecTextSchema = z
     isOriginal: z.boolean().describe('false: Drover wrote it from what it has stored, without comments'),
   })
   .meta({ id: 'SpecText' })
-/** See {@link SpecTextSchema}. */
 export type SpecText = z.infer<typeof SpecTextSchema>

@@ -24,7 +24,7 @@ const OpeningSchema = z.strictObject({
     .describe('paths between nodes on which the last check of the network tried them; absent: on none'),
 })
 
-/** Which ports of a cluster's hosts are open, to whom, and what for. */
+/** The open ports of a cluster's hosts, with their allowed sources and purpose. */
 export const PortsShownSchema = z
   .strictObject({
     cluster: ClusterNameSchema,
@@ -43,10 +43,9 @@ export const PortsShownSchema = z
     openings: z.array(OpeningSchema),
   })
   .meta({ id: 'Ports' })
-/** See {@link PortsShownSchema}. */
 export type PortsShown = z.infer<typeof PortsShownSchema>
 
-/** The firewall rules that a host is to have, and whether it does. */
+/** A host's desired firewall rules, and whether they are in force. */
 export const HostRulesSchema = z
   .strictObject({
     ruleset: RulesetSchema.nullable().describe('null: its spec has no firewall'),

@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import { ErrorCodeSchema } from '../errors.ts'
 
-/** One fault at one place of a spec or body. */
+/** A validation error at one location in a spec or request body. */
 export const FaultSchema = z.strictObject({
   path: z.string().describe('dotted path of the field; empty for the whole document'),
   line: z.int().nullable(),
@@ -10,10 +10,9 @@ export const FaultSchema = z.strictObject({
   reason: z.string(),
   nearest: z.string().nullable().describe('the nearest valid key'),
 })
-/** See {@link FaultSchema}. */
 export type Fault = z.infer<typeof FaultSchema>
 
-/** The body of every error answer. */
+/** The body of every error response. */
 export const ProblemSchema = z
   .strictObject({
     code: ErrorCodeSchema,
@@ -23,5 +22,4 @@ export const ProblemSchema = z
     faults: z.array(FaultSchema),
   })
   .meta({ id: 'Problem' })
-/** See {@link ProblemSchema}. */
 export type Problem = z.infer<typeof ProblemSchema>

@@ -3,9 +3,8 @@ import { ClusterNameSchema, NameSchema, TimeSchema } from '../ids.ts'
 import { TimeZoneSchema } from '../schedule/schedule.ts'
 import { WindowSchema } from '../schedule/window.ts'
 
-/** The forms in which Drover can send word. */
+/** The formats in which Drover can send alerts. */
 export const RECEIVER_FORMS = ['webhook', 'slack', 'discord', 'ntfy', 'email'] as const
-/** See {@link RECEIVER_FORMS}. */
 export type ReceiverForm = (typeof RECEIVER_FORMS)[number]
 
 const WebAddress = z.url({ protocol: /^https?$/ })
@@ -24,10 +23,9 @@ export const ReceiverBodySchema = z
     path: ['to'],
     message: 'must be an http:// or https:// URL, or for the form email an e-mail address',
   })
-/** See {@link ReceiverBodySchema}. */
 export type ReceiverBody = z.infer<typeof ReceiverBodySchema>
 
-/** Where Drover sends word; never the path of its URL, which is a secret. */
+/** A destination for alerts. The URL's path is never included, because it is a secret. */
 export const ReceiverSchema = z
   .strictObject({
     name: z.string(),
@@ -40,10 +38,9 @@ export const ReceiverSchema = z
     failure: z.string().nullable().describe("why the last one didn't"),
   })
   .meta({ id: 'Receiver' })
-/** See {@link ReceiverSchema}. */
 export type Receiver = z.infer<typeof ReceiverSchema>
 
-/** Answer of POST /receivers, shown once. */
+/** Response of POST /receivers. The signing secret is shown only once. */
 export const NewReceiverSchema = z.strictObject({
   receiver: ReceiverSchema,
   secret: z.string().describe('the key of the signatures'),

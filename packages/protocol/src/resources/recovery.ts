@@ -8,7 +8,10 @@ const DifferenceSchema = z.strictObject({
   now: z.string().describe('the value that the host reports'),
 })
 
-/** Whether the coordinator is holding back after a restore of its database, and what an admin should check. */
+/**
+ * Reports whether the coordinator has suspended automatic actions after a database restore, and what an admin
+ * should check.
+ */
 export const RecoverySchema = z
   .strictObject({
     held: z.boolean().describe('repair, catch-up, certificate renewal and pruning are off'),
@@ -32,7 +35,6 @@ export const RecoverySchema = z
     digest: Sha256Schema.describe('of the differences and the unreported hosts; a confirmation names it'),
   })
   .meta({ id: 'Recovery' })
-/** See {@link RecoverySchema}. */
 export type Recovery = z.infer<typeof RecoverySchema>
 
 /** Body of POST …/recovery/confirmation. */

@@ -32,20 +32,18 @@ const OrderShownSchema = z.strictObject({
   createdAt: TimeSchema,
   endedAt: TimeSchema.nullable(),
 })
-/** An order as shown. */
 export type OrderShown = z.infer<typeof OrderShownSchema>
 
-/** A question to the drover command: which ports of a host it reaches. */
+/** Asks the CLI to test which ports of a host it can reach. */
 const DialSchema = z.strictObject({
   id: z.string(),
   host: HostIdSchema,
   ip: z.string(),
   ports: z.array(z.int()),
 })
-/** See {@link DialSchema}. */
 export type DialShown = z.infer<typeof DialSchema>
 
-/** A run as shown: where it stands, its orders so far, what it waits for now. */
+/** A run as the API returns it: its state, its orders so far, and its current waits. */
 export const RunSchema = z
   .strictObject({
     id: RunIdSchema,
@@ -73,7 +71,6 @@ export const RunSchema = z
       ),
   })
   .meta({ id: 'Run' })
-/** See {@link RunSchema}. */
 export type RunShown = z.infer<typeof RunSchema>
 
 /** Query of POST …/retry. */

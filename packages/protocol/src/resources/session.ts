@@ -16,10 +16,10 @@ export const SessionLinkSchema = z
   })
   .meta({ id: 'SessionLink' })
 
-/** Body of POST /session: what follows the # of a link. */
+/** Body of POST /session: the URL fragment of a sign-in link. */
 export const SignInBodySchema = z.strictObject({ link: z.string().max(100) })
 
-/** Who is signed in to the web page, and until when. */
+/** A web page session: the signed-in user and the expiry times. */
 export const SessionSchema = z
   .strictObject({
     who: z.string(),
@@ -31,10 +31,9 @@ export const SessionSchema = z
     endsAt: TimeSchema,
   })
   .meta({ id: 'Session' })
-/** See {@link SessionSchema}. */
 export type Session = z.infer<typeof SessionSchema>
 
-/** Answer of POST /session. */
+/** Response of POST /session. */
 export const SignedInSchema = z.strictObject({
   session: SessionSchema,
   key: z.string().describe('goes with every request as X-Drover-Key, beside the cookie'),

@@ -2,7 +2,7 @@ import * as z from 'zod'
 import { NameSchema, type RequestId, TimeSchema } from '../ids.ts'
 import { SnapshotFactSchema, SnapshotNameSchema } from '../snapshot.ts'
 
-/** A snapshot as shown: on a host, as a copy on the coordinator, or both. */
+/** A snapshot as the API returns it. It is stored on a host, as a backup on the coordinator, or both. */
 export const SnapshotShownSchema = z
   .strictObject({
     ...SnapshotFactSchema.shape,
@@ -18,12 +18,11 @@ export const SnapshotShownSchema = z
     damage: z.string().optional().describe("only a damaged copy is left of it: why that can't be read"),
   })
   .meta({ id: 'Snapshot' })
-/** See {@link SnapshotShownSchema}. */
 export type SnapshotShown = z.infer<typeof SnapshotShownSchema>
 
 /**
- * Body of POST …/restoration: which snapshot (null is the newest good one), and names of servers that are
- * away and are not waited for.
+ * Body of POST …/restoration: the snapshot (null for the newest restorable one), and the lost servers not to
+ * wait for.
  */
 export const RestorationBodySchema = z.strictObject({
   snapshot: SnapshotNameSchema.nullable(),
@@ -37,13 +36,13 @@ export const RestorationBodySchema = z.strictObject({
     .describe('true: the cluster also goes back to the k3s that took the snapshot'),
 })
 
-/** The name of the snapshot that a request asks for. */
+/** Returns the name of the snapshot that a manual snapshot request creates. */
 export const snapshotOfRequest = (request: RequestId): string => `manual-${request.slice('req-'.length)}`
 
-/** Answer of DELETE …/copy: the snapshot's name. */
+/** Response of DELETE …/copy: the snapshot's name. */
 export const CopyDeletedSchema = z.strictObject({ deleted: z.string() })
 
-/** A snapshot of a cluster once, wherever it lies, and whether a restore would accept it. */
+/** One snapshot of a cluster, with all of its storage locations and whether it can be restored. */
 export const RestorePointSchema = z
   .strictObject({
     name: SnapshotNameSchema,
@@ -58,5 +57,4 @@ export const RestorePointSchema = z
     refused: z.string().nullable().describe("why a restore wouldn't accept it"),
   })
   .meta({ id: 'RestorePoint' })
-/** See {@link RestorePointSchema}. */
 export type RestorePoint = z.infer<typeof RestorePointSchema>

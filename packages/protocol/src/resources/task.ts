@@ -3,7 +3,7 @@ import { TimeSchema } from '../ids.ts'
 
 const cluster = z.string().nullable().describe("null for a task that doesn't run per cluster")
 
-/** A background task of the coordinator, since the coordinator's start. */
+/** The status of a background task since the coordinator started. */
 export const TaskShownSchema = z.strictObject({
   name: z.string(),
   summary: z.string(),
@@ -26,5 +26,4 @@ export const TaskShownSchema = z.strictObject({
     )
     .describe('Where it is failing now, and when it is retried there'),
 })
-/** See {@link TaskShownSchema}. */
 export type TaskShown = z.infer<typeof TaskShownSchema>

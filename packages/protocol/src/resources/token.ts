@@ -18,10 +18,9 @@ export const JoinTokenBodySchema = z
     replace: NameSchema.optional().describe('the host whose name a reinstalled machine takes over'),
   })
   .meta({ id: 'JoinTokenBody' })
-/** See {@link JoinTokenBodySchema}. */
 export type JoinTokenBody = z.infer<typeof JoinTokenBodySchema>
 
-/** A token as shown; never its secret. */
+/** A token as the API returns it. The secret is never included. */
 export const TokenSchema = z
   .strictObject({
     id: z.string(),
@@ -35,19 +34,17 @@ export const TokenSchema = z
     revokedAt: TimeSchema.nullable(),
   })
   .meta({ id: 'Token' })
-/** See {@link TokenSchema}. */
 export type Token = z.infer<typeof TokenSchema>
 
-/** Answer of POST /tokens: shown once. */
+/** Response of POST /tokens. The join command is shown only once. */
 export const InstallLineSchema = z
   .strictObject({ token: TokenSchema, line: z.string(), expiresAt: TimeSchema, uses: z.int() })
   .meta({ id: 'InstallLine' })
-/** See {@link InstallLineSchema}. */
 export type InstallLine = z.infer<typeof InstallLineSchema>
 
 /** The id of a join or API token. */
 export const TokenIdSchema = z.string().regex(/^[a-z2-7]{10}$/)
-/** Answer of DELETE /tokens/:id. */
+/** Response of DELETE /tokens/:id. */
 export const TokenRevokedSchema = z.strictObject({
   revoked: z.string(),
   twins: z
@@ -56,5 +53,4 @@ export const TokenRevokedSchema = z.strictObject({
     .describe('tokens that were made from it by rotation, and ended with it'),
   related: z.array(z.string()).exactOptional().describe('valid tokens that whoever had it may have too'),
 })
-/** See {@link TokenRevokedSchema}. */
 export type TokenRevoked = z.infer<typeof TokenRevokedSchema>

@@ -16,7 +16,7 @@ const LinkSchema = z.strictObject({
     .describe("the host's other addresses, 32 at most"),
 })
 
-/** The hosts of a cluster in their networks, the addresses that they share, and who can reach what. */
+/** A cluster's network topology: its hosts and their networks, the shared addresses, and the open ports. */
 export const TopologySchema = z
   .strictObject({
     cluster: ClusterNameSchema,
@@ -32,5 +32,4 @@ export const TopologySchema = z
     ports: PortsShownSchema,
   })
   .meta({ id: 'Topology' })
-/** See {@link TopologySchema}. */
 export type Topology = z.infer<typeof TopologySchema>

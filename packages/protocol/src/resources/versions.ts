@@ -26,5 +26,4 @@ export const VersionShownSchema = z
       ),
   })
   .meta({ id: 'Version' })
-/** See {@link VersionShownSchema}. */
 export type VersionShown = z.infer<typeof VersionShownSchema>

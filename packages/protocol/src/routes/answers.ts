@@ -2,10 +2,13 @@ import type { ErrorCode } from '../errors.ts'
 import type { Route } from './route.ts'
 import { type RouteName, ROUTES } from './table.ts'
 
-/** What a route answers with: `good`, a phrase for people, and the errors that only some routes have. */
+/**
+ * Documents a route's responses: `good` describes a success, and `errors` lists the errors specific to the
+ * route.
+ */
 type Answers = {
   readonly good: string
-  /** The media type of an answer that is no JSON. */
+  /** The media type, if the response is not JSON. */
   readonly media?: string
   readonly errors?: readonly ErrorCode[]
 }
@@ -21,8 +24,8 @@ const SNAPSHOT_CHOICE = [
 ] as const
 
 /**
- * The answers of each route. An answer with an error that is neither here nor in `errorsOf` is a fault: the
- * coordinator logs it, and every test that sees one fails.
+ * The documented responses of each route. Returning an error that `routeErrorCodes` doesn't list is a bug:
+ * the coordinator logs it, and any test that sees it fails.
  */
 export const ANSWERS: { readonly [K in RouteName]: Answers } = {
   'api.start': { good: 'The routes to begin with; for browsers, a page', media: 'application/json' },
@@ -160,7 +163,7 @@ export const ANSWERS: { readonly [K in RouteName]: Answers } = {
   'session.end': { good: 'The session, now ended', errors: ['resource.unknown'] },
 }
 
-/** Any request may meet these, whatever it asks for. */
+/** The errors that any route can return. */
 const COMMON_ERRORS = [
   'request.invalid',
   'auth.forbidden',
@@ -171,14 +174,16 @@ const COMMON_ERRORS = [
   'internal',
 ] as const satisfies readonly ErrorCode[]
 
-/** What follows from who may call a route: without a good token, and with one for another cluster. */
+/** The errors implied by a route's access rule: an invalid token, or a token for another cluster. */
 const errorsOfAccess = ({ right, about, path }: Route): readonly ErrorCode[] => {
   if (right === 'public') return []
   if (right === 'ticket') return ['copy.ticket']
   return about !== 'site' && path.includes(':') ? ['auth.missing', 'resource.unknown'] : ['auth.missing']
 }
 
-/** Every error that a route may answer with: its own, and those that follow from what the table says of it. */
+/**
+ * Returns every error that a route can return: its own, plus those implied by its entry in the route table.
+ */
 export const errorsOf = (name: RouteName): readonly ErrorCode[] => {
   const route: Route = ROUTES[name]
   const { method, answersSecret } = route

@@ -1,7 +1,7 @@
 import { LEVEL_ROUTES } from './level-routes.ts'
 import type { Route } from './route.ts'
 
-/** Routes about the coordinator's own keys and tokens; a part of the table. */
+/** The part of the route table for the coordinator's own keys, tokens and status. */
 export const COORDINATOR_ROUTES = {
   ...LEVEL_ROUTES,
   'access.own': {

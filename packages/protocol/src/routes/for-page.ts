@@ -1,8 +1,8 @@
 import type { RouteName } from './table.ts'
 
 /**
- * What a session of the web page may call, as far as its role allows. None gives a secret but the install
- * line.
+ * The routes that a web page session may call, subject to its role. The join command is the only secret that
+ * any of them returns.
  */
 const FOR_PAGE = [
   'session.read',
@@ -46,8 +46,7 @@ const FOR_PAGE = [
   'snapshot.restore',
 ] as const satisfies readonly RouteName[]
 
-/** One of them. */
+/** A route that a web page session may call. */
 export type PageRoute = (typeof FOR_PAGE)[number]
 
-/** True for the name of one of them. */
 export const isForPage = (name: string): boolean => FOR_PAGE.includes(name as PageRoute)

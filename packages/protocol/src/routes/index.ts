@@ -1,4 +1,4 @@
-// The entry `@drover/protocol/routes`, for a web page: the table and how to call by it, without zod.
+// The `@drover/protocol/routes` entry point for browsers: the route table and URL helpers, without zod.
 export { API_ROLES, type ApiRole, hasRight, mayGive, type Right } from '../roles.ts'
 export { API_LEVEL, API_LEVEL_HEADER } from '../api-level.ts'
 export { type RateClass, type Route } from './route.ts'

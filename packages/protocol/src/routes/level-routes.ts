@@ -1,6 +1,6 @@
 import type { Route } from './route.ts'
 
-/** Routes for the default API level; a part of the table. */
+/** The part of the route table for reading and setting the default API level. */
 export const LEVEL_ROUTES = {
   'level.read': {
     method: 'GET',

@@ -1,6 +1,6 @@
 import type { Route } from './route.ts'
 
-/** Routes that tell in short how things are and were, for people and for machines; a part of the table. */
+/** The part of the route table for the overview, history, metrics and notifications. */
 export const OVERVIEW_ROUTES = {
   'live.read': {
     method: 'GET',

@@ -1,6 +1,6 @@
 import type { Route } from './route.ts'
 
-/** The web page's own files and sessions; a part of the table. */
+/** The part of the route table for the web page's files and sessions. */
 export const PAGE_ROUTES = {
   'api.page': {
     method: 'GET',

@@ -6,5 +6,5 @@ type Places<P extends string> = P extends `${string}:${infer Name}/${infer Rest}
     ? Name
     : never
 
-/** The `:name` places in the path of a route. */
+/** The names of the `:name` parameters in a route's path. */
 export type RoutePlaces<K extends RouteName> = Places<(typeof ROUTES)[K]['path']>

@@ -1,7 +1,7 @@
 import type { Right } from '../roles.ts'
 import type { Subject } from './subject.ts'
 
-/** What kind of asking a route is; each kind has a budget of its own. */
+/** A route's rate-limit class. Each class has its own budget. */
 export type RateClass =
   | 'general'
   | 'download'
@@ -12,32 +12,38 @@ export type RateClass =
   | 'copy'
   | 'sign-in'
 
-/** Who may ask: everybody, the host of an order, or a person with a token for what the route is about. */
+/**
+ * A route is open to everyone, to a host with an order's ticket, or to a user whose token covers the route's
+ * resource.
+ */
 type Guard =
   | { readonly right: 'public' | 'ticket'; readonly about?: never }
   | { readonly right: Exclude<Right, 'public' | 'ticket'>; readonly about: Subject }
 
-/** All that is said of a route but the shapes of what travels: those are in `shapes.ts`. */
+/** A route's metadata. Its request and response schemas are in `schemas.ts`. */
 export type Route = Guard & {
   readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE'
-  /** With `:name` places. */
+  /** The path template, with `:name` parameters. */
   readonly path: `/${string}`
   /** One line for OpenAPI. */
   readonly summary: string
-  /** Status of a good answer; 200 without it. */
+  /** The HTTP status on success. Defaults to 200. */
   readonly status?: 201 | 202
-  /** The budget that a request spends, beside the general one; general alone without it. */
+  /** The rate-limit budget that a request uses in addition to the general one. */
   readonly rate?: RateClass
-  /** The longest body, in bytes; without it what the coordinator takes everywhere. */
+  /** The maximum body size in bytes. Defaults to the coordinator's global limit. */
   readonly bodyLimit?: number
-  /** The body is a file of any length: it may take as long as it moves. */
+  /** The body is a streamed file, and the upload doesn't time out while data keeps arriving. */
   readonly takes?: 'file'
-  /** The body may also be the text of a spec itself, as YAML. */
+  /** The body may also be a raw YAML spec. */
   readonly takesSpec?: true
-  /** The answer is no JSON: a file, or server-sent events that go on until their reader leaves. */
+  /**
+   * Set if the response is not JSON but a file, or a server-sent event stream that lasts until the client
+   * disconnects.
+   */
   readonly gives?: 'file' | 'events'
-  /** The answer is the same for many readers: it is compressed once for all who take gzip. */
+  /** Many clients get the same response, so it is compressed once for all that accept gzip. */
   readonly isPacked?: true
-  /** The answer holds a secret: it is never stored for replay. */
+  /** The response contains a secret, so it is never stored for idempotent replay. */
   readonly answersSecret?: true
 }

@@ -86,7 +86,9 @@ import type { ROUTES, RouteName } from './table.ts'
 
 type Text = z.ZodType<string, string>
 
-/** What travels on a route: exactly its places, and an answer unless that is no JSON. */
+/**
+ * The schemas that a route must declare: exactly its path parameters, and a response unless that is not JSON.
+ */
 type Shape<K extends RouteName> = {
   readonly query?: z.ZodObject
   readonly body?: z.ZodType
@@ -97,7 +99,7 @@ type Shape<K extends RouteName> = {
     ? { readonly answer?: never }
     : { readonly answer: z.ZodType })
 
-/** The schemas of each route: of the places in its path, its query, its body and its answer. */
+/** The schemas of each route's path parameters, query, body and response. */
 export const SHAPES = {
   'api.start': {},
   'api.description': {},
@@ -244,19 +246,19 @@ export const SHAPES = {
 type Shapes<K extends RouteName> = (typeof SHAPES)[K]
 type Typed<S> = S extends z.ZodType ? z.output<S> : { readonly [Place in keyof S]: Typed<S[Place]> }
 
-/** What a caller gives to a route: places of its path, query and body, as far as it has them. */
+/** The path parameters, query and body that a caller passes to a route. */
 export type RouteAsk<K extends RouteName> = {
   readonly [Part in Exclude<keyof Shapes<K>, 'answer'>]: Shapes<K>[Part] extends z.ZodType
     ? z.input<Shapes<K>[Part]>
     : { readonly [Place in RoutePlaces<K>]: string }
 }
 
-/** The same as its handler gets it: checked, and with what was left out filled in. */
+/** A route's input as its handler receives it: validated, with defaults applied. */
 export type RouteAsked<K extends RouteName> = {
   readonly [Part in Exclude<keyof Shapes<K>, 'answer'>]: Typed<Shapes<K>[Part]>
 }
 
-/** The routes that answer in JSON. */
+/** The routes that respond with JSON. */
 export type JsonRoute = {
   [K in RouteName]: 'answer' extends keyof Shapes<K> ? K : never
 }[RouteName]
@@ -266,5 +268,4 @@ export type FileRoute = {
   [K in JsonRoute]: (typeof ROUTES)[K] extends { readonly takes: 'file' } ? K : never
 }[JsonRoute]
 
-/** The answer of a route. */
 export type RouteAnswer<K extends JsonRoute> = z.output<Shapes<K>['answer']>

@@ -1,6 +1,6 @@
 /**
- * What a route is about. A token for one cluster gets, of each, what belongs to that cluster: `caller` is
- * whoever asks, and `site` belongs to no cluster.
+ * The kind of resource that a route acts on. A token scoped to one cluster sees only that cluster's
+ * resources. `caller` means the caller itself, and `site` means resources that belong to no cluster.
  */
 export type Subject =
   | 'cluster'

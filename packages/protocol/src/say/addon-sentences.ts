@@ -1,4 +1,4 @@
-/** What plans and clusters say of add-ons. */
+/** Messages about add-ons, for plans and cluster status. */
 export const ADDON_SENTENCES = {
   'why.manifests': "the manifests of {names} on {host} don't match the spec",
   'why.manifests.leaving': "add-on {names} isn't in the spec any more",

@@ -25,7 +25,7 @@ export const ADOPTION_SENTENCES = {
 
 const ADOPTED = '/etc/rancher/k3s/config.yaml.d/60-adopted.yaml'
 
-/** The next step for each of these findings. */
+/** The remedy for each adoption finding. */
 export const ADOPTION_FIXES = {
   'finding.adopt.differs': `approve if that is fine; to go back later, set {option} in ${ADOPTED} on {host}`,
   'finding.adopt.s3':

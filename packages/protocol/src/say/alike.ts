@@ -3,13 +3,16 @@ import { isKnownCode, say, render } from './render.ts'
 import { byName, shortNames } from './host-names.ts'
 import { SENTENCES } from './sentences.ts'
 
-/** An explanation and the hosts that it is about. */
+/** A message and the hosts that it applies to. */
 export type About = { readonly said: Said; readonly on: readonly string[] }
 
-/** Arguments that name hosts or their addresses; of what is alike they are put together. */
+/** Message arguments that list hosts or addresses. They are combined when similar messages are merged. */
 const LISTS: readonly string[] = ['witnesses', 'hosts', 'others', 'ip']
 
-/** What must be equal for two explanations to be one: all but the host, numbers, and lists of hosts. */
+/**
+ * Messages are similar if they have the same key, which covers everything except the host, numbers and host
+ * lists.
+ */
 export const alikeKey = ({ code, args, text }: Said): string =>
   JSON.stringify([
     isKnownCode(code) ? code : (text ?? code),
@@ -18,7 +21,10 @@ export const alikeKey = ({ code, args, text }: Said): string =>
       .toSorted(([a], [b]) => (a < b ? -1 : 1)),
   ])
 
-/** Sentences with a command that names the host: there it is a place to fill in. */
+/**
+ * Matches templates in which the host is part of a command. A merged message shows a `HOST` placeholder
+ * there.
+ */
 const COMMAND = /(?:drover [^.;)]*|--without )\{host\}/
 
 const eachHost = (code: Said['code']): string =>
@@ -33,7 +39,7 @@ const mergeValues = (values: readonly (string | number)[]): string | number => {
   return shortNames(values.flatMap((value) => String(value).split(', ')))
 }
 
-/** One explanation for several that are alike: of the host it says «each», of numbers from which to which. */
+/** Merges similar messages into one. Differing hosts become "each", and differing numbers become a range. */
 export const mergeSaid = (all: readonly [Said, ...Said[]]): Said => {
   const [first] = all
   if (!isKnownCode(first.code)) return first
@@ -52,10 +58,10 @@ export const mergeSaid = (all: readonly [Said, ...Said[]]): Said => {
   }
 }
 
-/** Things that are alike, with one explanation for all of them. */
+/** A group of items with similar messages, and their merged message. */
 export type Alike<T> = About & { readonly all: readonly [T, ...T[]] }
 
-/** Puts together what is alike, in the order of the first of each. */
+/** Groups items whose messages are similar, in order of first appearance. */
 export const groupAlike = <T>(
   items: readonly T[],
   about: (item: T) => About & { readonly apart?: string },
@@ -78,6 +84,6 @@ export const groupAlike = <T>(
   })
 }
 
-/** The sentence for people; where it is about several hosts they are named first. */
+/** Formats a group's message, prefixed with the host names if the group has several items. */
 export const renderAlike = ({ said, on, all }: Alike<unknown>): string =>
   all.length === 1 ? render(said) : `${shortNames(on)}: ${render(said)}`

@@ -1,4 +1,4 @@
-/** A time span for people: 4 s, 3 min, 2 h, 5 d. */
+/** Formats milliseconds as a rounded duration: 4 s, 3 min, 2 h, 5 d. */
 export const span = (ms: number): string => {
   const seconds = Math.max(0, Math.round(ms / 1000))
   if (seconds < 120) return `${String(seconds)} s`
@@ -10,13 +10,13 @@ export const span = (ms: number): string => {
 
 const grouped = (whole: number): string => String(whole).replaceAll(/\B(?=(?:\d{3})+$)/g, ',')
 
-/** 1 server, 2 servers. */
+/** Formats a count with its noun: "1 server", "2 servers". */
 export const count = (number: number, noun: string): string =>
   `${grouped(number)} ${noun}${number === 1 ? '' : 's'}`
 
-/** a, b and c. */
+/** Joins items as "a, b and c". */
 export const listed = (parts: readonly string[]): string =>
   parts.length < 2 ? parts.join('') : `${parts.slice(0, -1).join(', ')} and ${parts.at(-1) ?? ''}`
 
-/** A phrase as a sentence. */
+/** Appends a full stop unless the text already ends with a full stop or question mark. */
 export const asSentence = (text: string): string => (/[.?]$/.test(text) ? text : `${text}.`)

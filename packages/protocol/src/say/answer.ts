@@ -6,7 +6,10 @@ import { allSilent, failedHosts, noSpare, noWrites, silentHosts, unreadyHosts } 
 import { byName, shortNames } from './host-names.ts'
 import { findings, noRestorePoint, planWaits, runAsks, runGoes } from './work-concerns.ts'
 
-/** Of which cluster (else of all), how times are written, and for how many ms silence is news (a day). */
+/**
+ * `cluster` limits the summaries to one cluster, and `clock` formats times. `newsMs` is how long an
+ * unreachable host keeps being reported, one day by default.
+ */
 export type Reader = {
   readonly cluster?: string | undefined
   readonly clock: Sight['clock']
@@ -14,7 +17,7 @@ export type Reader = {
   readonly newsMs?: number
 }
 
-/** Each tells only of hosts that none before it has told of. */
+/** Host concerns in priority order. Each one reports only hosts that no earlier concern has mentioned. */
 const OF_HOSTS: readonly Concern[] = [noWrites, allSilent, noSpare, silentHosts, failedHosts, unreadyHosts]
 const OF_WORK: readonly Concern[] = [noRestorePoint, runAsks, planWaits, runGoes, findings]
 
@@ -108,7 +111,7 @@ const allWell = (
   return plain('well', 'next', [`${only.name} has no running server yet.`, 'Apply its spec again to go on.'])
 }
 
-/** All that is going on at a moment, the most serious first: the first one is the sentence. */
+/** Builds the status summaries for an overview, most serious first. The first one is the headline. */
 export const answers = (live: Live, reader: Reader, now: number): readonly [Answer, ...Answer[]] => {
   const { cluster: only, clock, remedy = () => null, newsMs = 86_400_000 } = reader
   const clusters = live.clusters.filter(({ name }) => only === undefined || name === only)
@@ -128,7 +131,7 @@ export const answers = (live: Live, reader: Reader, now: number): readonly [Answ
   return [first, ...rest]
 }
 
-/** A time where the reader's zone isn't known: `07:04 UTC`, with the day unless that is today. */
+/** Formats times for a reader whose time zone is unknown: `07:04 UTC`, with the date unless it is today. */
 export const utcClock =
   (now: number): Sight['clock'] =>
   (at) => {

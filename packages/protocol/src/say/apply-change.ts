@@ -11,7 +11,7 @@ const merged = <T extends { readonly name: string }>(
   return [...named.values()]
 }
 
-/** The picture after a change; null where changes between the two are missing. */
+/** Returns the overview with a change applied, or null if earlier changes are missing. */
 export const applyChange = (
   live: Live,
   { after, seq, at, clusters, hosts, gone }: LiveChange,
@@ -27,7 +27,7 @@ export const applyChange = (
   }
 }
 
-/** The changes in a stream of server-sent events, from its text in any pieces. */
+/** Parses overview changes from a server-sent event stream, however the text is split into chunks. */
 export async function* changesIn(pieces: AsyncIterable<string>): AsyncGenerator<LiveChange> {
   let rest = ''
   for await (const piece of pieces) {

@@ -1,4 +1,4 @@
-/** Messages about backups, and about the snapshot that a restore takes. */
+/** Messages about backups, and about which snapshot a restore uses. */
 export const BACKUP_SENTENCES = {
   'snapshot.copy-damaged':
     'the backup of snapshot {name} of {cluster} is damaged and no longer counts: {reason}',
@@ -31,7 +31,7 @@ const FIX_UPLOADS =
   'fix that cause, and Drover tries again within an hour; drover get snapshots {cluster} shows what has arrived'
 const APPROVE_IF = 'approve this plan only if you want the older snapshot'
 
-/** What to do about each of those findings. */
+/** The remedy for each backup and restore finding. */
 export const BACKUP_FIXES = {
   'finding.backup-late': FIX_UPLOADS,
   'finding.backup-missing': FIX_UPLOADS,

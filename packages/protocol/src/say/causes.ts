@@ -1,6 +1,9 @@
 import type { LiveHost } from '../resources/live.ts'
 
-/** Hosts that fell silent together, and what only they have in common: `behind 10.20.3.1`; null: nothing. */
+/**
+ * Hosts that became unreachable at the same time. `shared` describes a property that only they have, such as
+ * `behind 10.20.3.1`, or is null.
+ */
 export type Cause = {
   readonly hosts: readonly LiveHost[]
   readonly since: number
@@ -27,7 +30,10 @@ const sharedBy = (hosts: readonly LiveHost[], heard: readonly LiveHost[]): strin
 
 const sinceOf = ({ silentSince }: LiveHost): number => silentSince ?? 0
 
-/** Silent hosts by when they fell silent, the newest first; `heard`: all that aren't. */
+/**
+ * Groups unreachable hosts by when they disconnected, newest first. The online hosts are used to rule out
+ * common causes.
+ */
 export const causes = (silent: readonly LiveHost[], heard: readonly LiveHost[]): readonly Cause[] => {
   const groups: { hosts: LiveHost[]; since: number }[] = []
   for (const host of silent.toSorted((a, b) => sinceOf(a) - sinceOf(b))) {

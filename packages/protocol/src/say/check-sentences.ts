@@ -1,22 +1,25 @@
 /**
- * One check of a host, in words. `is` and `why` follow each other in a plan; `fix` follows «next:», and names
- * the command wherever there is one.
+ * The texts of one host check. A plan prints `is` followed by `why`. `fix` is printed after "next:" and
+ * includes the command if there is one.
  */
 export type CheckText = {
-  /** What is looked at, as one reads it in a list of what is fine. */
+  /** The check's name, as shown in the list of passed checks. */
   readonly about: string
-  /** What is so on a host that doesn't pass. */
+  /** The problem on a host that fails the check. */
   readonly is: string
-  /** What it means for k3s. */
+  /** The consequence for k3s. */
   readonly why: string
   readonly fix: string
-  /** The kind of the step by which Drover fixes it itself in the next run; absent: people do. */
+  /** The step with which Drover fixes the problem in the next run. Omitted if the operator must fix it. */
   readonly step?: `${string}.${string}`
-  /** So many hosts have it that a plan doesn't say it: only who asks for the checks of a host reads it. */
+  /**
+   * Set if so many hosts fail the check that plans omit it. It is shown only when a host's checks are
+   * requested explicitly.
+   */
   readonly isCommon?: true
 }
 
-/** What a host is checked for before k3s comes to it: the one list, in the order in which it is shown. */
+/** The preflight checks for installing k3s on a host, in display order. */
 export const CHECKS = {
   'finding.controllers': {
     about: 'cgroup controllers',
@@ -180,7 +183,7 @@ export const CHECKS = {
   },
 } as const satisfies Readonly<Record<`finding.${string}`, CheckText>>
 
-/** The code of a check, which its finding has too. */
+/** A host check's code, which is also the code of its finding. */
 export type CheckCode = keyof typeof CHECKS
 
 const textsOf = (of: (text: CheckText) => string): Readonly<Record<CheckCode, string>> =>
@@ -189,7 +192,7 @@ const textsOf = (of: (text: CheckText) => string): Readonly<Record<CheckCode, st
     string
   >
 
-/** What a plan says of a host that doesn't pass. */
+/** The message that a plan shows for each failed host check. */
 export const CHECK_SENTENCES = textsOf(({ is, why }) => `${is}; ${why}`)
-/** What to do about it. */
+/** The remedy for each failed host check. */
 export const CHECK_FIXES = textsOf(({ fix }) => fix)

@@ -1,4 +1,7 @@
-/** Why a host has its role and its address. Only `drover` says that: the web page doesn't have these. */
+/**
+ * Messages that explain a host's role and address. Only the CLI uses them, so the web page doesn't include
+ * them.
+ */
 export const CHOICE_SENTENCES = {
   'role.pinned': '{host} has the role {role}: the spec names it',
   'role.selected': '{host} has the role {role}, chosen by selector: {selector}',

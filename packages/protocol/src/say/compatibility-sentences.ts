@@ -7,7 +7,7 @@ export const COMPATIBILITY_SENTENCES = {
   'api-level.token': '{who} set the API level of token {id} to {level}',
 } as const
 
-/** The next step for each of these findings. */
+/** The remedy for each compatibility finding. */
 export const COMPATIBILITY_FIXES = {
   'finding.agent-too-old':
     'to update it, run drover install-line, then run the command that it prints on {host}; k3s keeps running',

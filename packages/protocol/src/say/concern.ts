@@ -1,10 +1,10 @@
 import type { Live, LiveCluster, LiveHost } from '../resources/live.ts'
 import type { Said } from '../said.ts'
 
-/** The shape beside a sentence. */
+/** The status icon shown next to a summary. */
 export type Mark = 'well' | 'work' | 'wait' | 'next' | 'done' | 'ask' | 'lost' | 'silent'
 
-/** What can be going on, the most serious first. */
+/** The kinds of status summary, most serious first. */
 export const CONCERNS = [
   'no-writes',
   'all-silent',
@@ -21,21 +21,23 @@ export const CONCERNS = [
   'well',
 ] as const
 
-/** One thing that is going on, in words. */
+/** A human-readable summary of one problem or activity. */
 export type Answer = {
   readonly kind: (typeof CONCERNS)[number]
   readonly mark: Mark
   readonly cluster: string | null
-  /** What it is of: hosts by name, a plan, a run, a kind of finding. */
+  /** The summary's subjects: host names, a plan, a run, or a finding code. */
   readonly about: readonly string[]
   readonly sentence: string
-  /** Why, what it means, what to do. */
+  /** Detail lines that give the cause, the impact and the next step. */
   readonly lines: readonly string[]
-  /** Where on the web page it goes on. */
+  /** A link to the relevant screen of the web page. */
   readonly to: { readonly path: string; readonly text: string } | null
 }
 
-/** A cluster with its hosts at a moment; `clock` writes a time for whoever reads. */
+/**
+ * The input of a concern: one cluster and its hosts at a point in time. `clock` formats times for the reader.
+ */
 export type Sight = {
   readonly live: Live
   readonly cluster: LiveCluster
@@ -43,17 +45,17 @@ export type Sight = {
   readonly silent: readonly LiveHost[]
   readonly now: number
   readonly clock: (at: number) => string
-  /** What to do about a finding. */
+  /** Looks up the remedy for a finding. */
   readonly remedy: (said: Said) => string | null
-  /** For how many ms silence is news. */
+  /** How long an unreachable host keeps being reported. */
   readonly newsMs: number
 }
 
-/** What one kind of concern finds in a cluster. */
+/** A concern checks a cluster for one kind of problem or activity, and returns summaries of what it finds. */
 export type Concern = (sight: Sight) => readonly Omit<Answer, 'cluster'>[]
 
-/** How many more servers a cluster can lose; below 0 it accepts no writes. */
+/** Returns how many more servers a cluster can lose. A negative value means that it has lost quorum. */
 export const spareOf = ({ votes }: Pick<LiveCluster, 'votes'>): number => votes.up - votes.needed
 
-/** `can lose 1`, or `can't lose any`. */
+/** Formats a fault tolerance as `can lose 1` or `can't lose any`. */
 export const canLose = (spare: number): string => (spare > 0 ? `can lose ${String(spare)}` : "can't lose any")

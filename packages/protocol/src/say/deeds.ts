@@ -1,7 +1,7 @@
 import type { AuditEntry } from '../resources/audit.ts'
 import type { RouteName, ROUTES } from '../routes/table.ts'
 
-/** Routes that change something, or give a secret away, and that people call. */
+/** The routes called by users that change state or return a secret. */
 type Recorded = {
   [K in RouteName]: (typeof ROUTES)[K] extends
     | { readonly right: 'ticket' }
@@ -10,7 +10,10 @@ type Recorded = {
     : K
 }[RouteName]
 
-/** What somebody does by each, with `#` for what it names; null: not worth a line of the audit log. */
+/**
+ * The audit log phrase for each route, with `#` standing for its target. Null means that the route is not
+ * logged.
+ */
 export const DEEDS: Readonly<Record<Recorded, string | null>> = {
   'host.approve': 'let # in',
   'host.remove': 'remove the host #',
@@ -52,7 +55,7 @@ export const DEEDS: Readonly<Record<Recorded, string | null>> = {
   'session.end': 'sign out',
 }
 
-/** The words for a route; null for one that isn't recorded. */
+/** Returns a route's audit log phrase, or null if the route is not logged. */
 export const deedOf = (route: string): string | null =>
   Object.hasOwn(DEEDS, route) ? DEEDS[route as Recorded] : null
 
@@ -65,7 +68,7 @@ const PAST: Readonly<Record<string, string>> = {
   write: 'wrote',
 }
 
-/** What a line of the audit log tells, in words: `approved plan …`, `tried to approve plan …`. */
+/** Formats an audit entry's action, such as `approved plan …` or `tried to approve plan …`. */
 export const deedText = ({ what, on, outcome }: Pick<AuditEntry, 'what' | 'on' | 'outcome'>): string => {
   const deed = (deedOf(what) ?? `call ${what} #`).replace(/(?: for)? #/, (place) =>
     on === '' ? '' : `${place.slice(0, -1)}${on}`,

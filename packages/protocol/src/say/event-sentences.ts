@@ -1,4 +1,4 @@
-/** What is only ever an event. The web page gets events as text, and doesn't have these. */
+/** Messages used only in events. The web page receives events as text, so it doesn't include these. */
 export const EVENT_SENTENCES = {
   'cluster.restored':
     'cluster {cluster} has been restored from snapshot {snapshot}: {was} objects in the snapshot, {now} now',

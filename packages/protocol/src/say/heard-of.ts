@@ -1,16 +1,19 @@
 import type { Live, LiveHost } from '../resources/live.ts'
 
-/** For how many ms a Drover agent may be away before it counts as silent. */
+/** How long a Drover agent can be disconnected before its host counts as unreachable. */
 export const SILENT_AFTER = 45_000
 
-/** True once a host has been away for that long, and has had that long to find a coordinator that started. */
+/**
+ * The timeout starts when the host disconnected or when the coordinator started, whichever is later, so that
+ * hosts have time to reconnect.
+ */
 export const isSilent = (
   { silentSince }: LiveHost,
   { startedAt }: Pick<Live, 'startedAt'>,
   now: number,
 ): boolean => silentSince !== null && now - Math.max(silentSince, startedAt) >= SILENT_AFTER
 
-/** What others say of a host whose Drover agent is away. */
+/** Describes a disconnected host's state, based on what the cluster's servers report about it. */
 export const heardOf = ({ others: { node, reached }, cluster }: LiveHost): string => {
   if (cluster === null) return 'silent'
   if (reached === false) return node === 'notReady' ? 'down' : "silent; the other servers can't reach it"
@@ -18,7 +21,7 @@ export const heardOf = ({ others: { node, reached }, cluster }: LiveHost): strin
   return node === 'ready' || reached === true ? 'silent; k3s is still running' : 'silent; k3s state unknown'
 }
 
-/** True for a host whose own Drover agent says that k3s should run there, and doesn't. */
+/** Returns true if the host's agent reports that k3s is not running although it should be. */
 export const hasFailed = ({ silentSince, cluster, k3s, does, fatal }: LiveHost): boolean =>
   silentSince === null &&
   cluster !== null &&

@@ -19,11 +19,14 @@ const linkTo = ({ cluster }: Sight, hosts: readonly LiveHost[], differs: string)
 
 const isRunning = (host: LiveHost): boolean => heardOf(host) === 'silent; k3s is still running'
 
-/** By its own word, k3s has stopped there, or its etcd member gives no vote. */
+/** Returns true for an online host whose k3s has stopped or whose etcd member is not voting. */
 const isOut = (host: LiveHost): boolean =>
   hasFailed(host) || (host.silentSince === null && host.member === 'voter' && host.others.reached === false)
 
-/** The servers that give no vote. One that has only just gone can't be told from a Drover agent that restarts. */
+/**
+ * Returns the servers that are not voting. A server that only just disconnected is excluded, because its
+ * Drover agent may simply be restarting.
+ */
 const lostServers = ({ hosts, silent }: Sight): readonly LiveHost[] =>
   hosts.filter(
     (host) =>
@@ -54,7 +57,10 @@ const whoIsLeft = (
     : `${String(left)} of its ${String(of)} servers ${left === 1 ? 'is' : 'are'} left, and ${String(needed)} must agree`
 }
 
-/** Too few servers vote, by the word of one that is heard from. Without a quorum k3s ends on the others too. */
+/**
+ * Reports a lost etcd quorum, as seen by an online server. Without a quorum, k3s also exits on the remaining
+ * servers.
+ */
 export const noWrites: Concern = (sight) => {
   const [{ name }, lost] = [sight.cluster, lostServers(sight)]
   if (spareOf(sight.cluster) >= 0 || lost.length === 0 || !hearsServer(sight)) return []
@@ -77,7 +83,7 @@ export const noWrites: Concern = (sight) => {
   ]
 }
 
-/** Nobody is heard from, so nothing is known. */
+/** Reports that all of a cluster's hosts are unreachable, so its state is unknown. */
 export const allSilent: Concern = ({ cluster: { name }, hosts, silent, clock }) =>
   hosts.length === 0 || silent.length < hosts.length
     ? []
@@ -102,7 +108,7 @@ const howLost = ({ clock }: Sight, lost: readonly LiveHost[]): string => {
   return `${names} ${lost.length === 1 ? 'has' : 'have'} been ${word} since ${clock(Math.max(...since))}`
 }
 
-/** It works, and the next server that goes stops it. */
+/** Reports a cluster that still works but would lose quorum if one more server failed. */
 export const noSpare: Concern = (sight) => {
   const { name, votes } = sight.cluster
   const lost = lostServers(sight)
@@ -150,7 +156,7 @@ const ofCause = (sight: Sight, { hosts, since, shared }: Cause): Omit<Answer, 'c
   }
 }
 
-/** Hosts that have fallen silent lately. */
+/** Reports hosts that recently became unreachable. */
 export const silentHosts: Concern = (sight) => {
   const { live, silent, now, newsMs } = sight
   const news = silent.filter(({ silentSince }) => now - (silentSince ?? 0) < newsMs)
@@ -159,7 +165,7 @@ export const silentHosts: Concern = (sight) => {
   return causes(news, heard).map((cause) => ofCause(sight, cause))
 }
 
-/** k3s has stopped by itself, or a server has lost touch with the others. */
+/** Reports hosts where k3s stopped unexpectedly, and servers that are cut off from the others. */
 export const failedHosts: Concern = (sight) => {
   const failed = sight.hosts.filter(isOut)
   if (failed.length === 0 || sight.cluster.run !== null) return []
@@ -175,7 +181,7 @@ export const failedHosts: Concern = (sight) => {
   ]
 }
 
-/** k3s runs or is starting, and Kubernetes can't use the host all the same. */
+/** Reports hosts where k3s is running or starting but the Node is not Ready. */
 export const unreadyHosts: Concern = (sight) => {
   const unready = sight.hosts.filter(
     (host) =>

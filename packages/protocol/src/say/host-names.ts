@@ -1,6 +1,6 @@
 const isDigit = (code: number): boolean => code >= 0x30 && code <= 0x39
 
-/** The number that begins at a place; NaN where none does. */
+/** Parses the number that starts at an offset, or returns NaN if there is none. */
 const numberAt = (text: string, from: number): number => {
   let [at, number] = [from, 0]
   for (; isDigit(text.charCodeAt(at)); at += 1) number = number * 10 + text.charCodeAt(at) - 0x30
@@ -8,8 +8,8 @@ const numberAt = (text: string, from: number): number => {
 }
 
 /**
- * The order in which people read names: `node-2` before `node-10`. Intl would cost the web page much of its
- * start.
+ * Compares names in natural order, so that `node-2` sorts before `node-10`. Intl.Collator is avoided because
+ * it slows down the web page's startup.
  */
 export const byName = (a: string, b: string): number => {
   let [at, from] = [0, 0]
@@ -17,16 +17,16 @@ export const byName = (a: string, b: string): number => {
   return numberAt(a, from) - numberAt(b, from) || (a.charCodeAt(at) || 0) - (b.charCodeAt(at) || 0)
 }
 
-/** So many names are all written out. */
+/** Lists of up to this many names are written out in full. */
 const MOST = 4
-/** So many in a row are worth a range. */
+/** At least this many consecutive names are shortened to a range. */
 const ROW = 3
 
 type Part = { readonly text: string; readonly names: number }
 
 /**
- * What a name ends in counts up by one: `node-9` and `node-10`, `press-09` and `press-10`, 10.0.0.9 and
- * 10.0.0.10.
+ * Returns true if the trailing number increases by one: `node-9` and `node-10`, `press-09` and `press-10`,
+ * 10.0.0.9 and 10.0.0.10.
  */
 const isNext = (a: string, b: string): boolean => {
   const [, stem = '', digits = ''] = /^([^:]*?)(\d{1,9})$/.exec(a) ?? []
@@ -49,8 +49,9 @@ const partsOf = (names: readonly string[]): readonly Part[] => {
 }
 
 /**
- * Names of hosts, or their addresses, as people take them in: up to four (`most`) are all there, of more
- * those in a row are a range, and of what is then still too much three parts and how many are left.
+ * Formats host names or addresses compactly. Up to `max` (four by default) are listed in full; beyond that,
+ * consecutive names become ranges. If the list is still too long, it shows three entries and a count of the
+ * rest.
  */
 export const shortNames = (all: readonly string[], most = MOST): string => {
   const names = [...new Set(all)].toSorted(byName)

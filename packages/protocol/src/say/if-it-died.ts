@@ -5,11 +5,11 @@ type Member = Cluster['members'][number]
 
 const urlPart = (ip: string): string => `//${ip.includes(':') ? `[${ip}]` : ip}:`
 
-/** True where kubeconfigs name the address of this host. */
+/** Returns true if kubeconfigs point to this host's address. */
 export const isEndpoint = ({ apiEndpoint }: Pick<Cluster, 'apiEndpoint'>, { ip }: Member): boolean =>
   ip !== '' && apiEndpoint?.includes(urlPart(ip)) === true
 
-/** How many more voters may be lost, in words. */
+/** Describes how many more voters the cluster could lose. */
 const moreText = (spare: number): string =>
   `${spare <= 0 ? "but the cluster couldn't lose another server" : `and the cluster could still lose ${String(spare)}`}`
 
@@ -25,7 +25,10 @@ const voteText = (etcd: EtcdShown, host: string): string => {
     : `${sum}: writes would continue, ${moreText(left - quorum)}`
 }
 
-/** What becomes of kubeconfigs that name no server: a shared address moves, of others only their owner knows. */
+/**
+ * Describes the impact on kubeconfigs that don't point to a server directly. A virtual IP moves to another
+ * server, but Drover can't know how other endpoints behave.
+ */
 const elsewhereText = (cluster: Cluster, { host }: Member): string => {
   const { apiEndpoint, vip, members } = cluster
   const name = /^https:\/\/(.+):\d+$/.exec(apiEndpoint ?? '')?.[1] ?? ''
@@ -57,6 +60,6 @@ const serverText = (cluster: Cluster, member: Member): string =>
 const agentText =
   'the control plane would keep running; after a few minutes, Kubernetes would start its pods elsewhere'
 
-/** What would happen if a host died now, by the members that vote and by the address that kubeconfigs name. */
+/** Describes what would happen to the etcd quorum and the API endpoint if a host failed now. */
 export const ifItDied = (cluster: Cluster, member: Member): string =>
   member.role === 'agent' ? agentText : serverText(cluster, member)

@@ -1,4 +1,4 @@
-// The entry `@drover/protocol/say`: all that turns answers of the API into words, without zod.
+// The entry point for turning API responses into text. It doesn't import zod, so the web page can use it.
 export { admits } from '../firewall/admits.ts'
 export { portSpan } from '../firewall/ports.ts'
 export { holds, parseCidr } from '../net/cidr.ts'

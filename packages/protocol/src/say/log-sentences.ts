@@ -1,4 +1,4 @@
-/** What is missing in the logs of a component, and why. The web page doesn't have these. */
+/** Messages that explain gaps in a component's logs. The web page doesn't include them. */
 export const LOG_SENTENCES = {
   'log.dropped':
     'the journal on {host} dropped lines of k3s here, because they came too fast (lines: {count})',

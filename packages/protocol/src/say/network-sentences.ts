@@ -1,4 +1,4 @@
-/** What is said of the paths between hosts, of their addresses, and of the firewalls that they came with. */
+/** Messages about network paths between hosts, host addresses, and existing host firewalls. */
 export const NETWORK_SENTENCES = {
   'finding.port-closed': '{port} ({what}) on {host} is closed to {others}: something on the way rejects it',
   'finding.port-silent': '{port} ({what}) on {host} is silent to {others}: something on the way drops it',
@@ -42,7 +42,7 @@ export const NETWORK_SENTENCES = {
 
 const AGAIN = 'then check again'
 
-/** What a person can do about each of those findings. */
+/** The remedy for each network finding. */
 export const NETWORK_FIXES = {
   'finding.port-closed': `let the nodes reach {port} on {host}: in its own firewall, and in the security groups or routers between them; ${AGAIN}`,
   'finding.port-silent': `let the nodes reach {port} on {host}: in its own firewall, and in the security groups or routers between them; ${AGAIN}`,

@@ -8,7 +8,7 @@ const places = (text: string): readonly string[] =>
   [...text.matchAll(/\{(\w+)\}/g)].map(([, name = '']) => name)
 
 describe('what to do about a finding', () => {
-  // The arguments of checks are held against their texts where they are judged.
+  // The arguments of host checks are verified against their texts in the tests of those checks.
   const others = Object.entries(NEXT_STEPS).filter(([code]) => !Object.hasOwn(CHECKS, code))
   it.each(others)('%s asks for no argument that the finding lacks', (code, text) => {
     expect(places(SENTENCES[code as keyof typeof NEXT_STEPS])).toEqual(

@@ -12,7 +12,7 @@ type FindingCode = Extract<SaidCode, `finding.${string}`>
 
 const FAULT = 'nothing is sent; this is a bug in Drover, so please report it with this plan'
 
-/** What a person can do about each finding; the arguments are those of the finding. */
+/** The remedy for each finding. A remedy can use the same arguments as its finding. */
 export const NEXT_STEPS: Readonly<Record<FindingCode, string>> = {
   ...BACKUP_FIXES,
   ...ADOPTION_FIXES,
@@ -292,6 +292,6 @@ export const NEXT_STEPS: Readonly<Record<FindingCode, string>> = {
 
 const isFinding = (code: SaidCode): code is FindingCode => Object.hasOwn(NEXT_STEPS, code)
 
-/** What to do about a finding, as a sentence; null for what is no finding. */
+/** Returns the formatted remedy for a finding, or null if the message is not a finding. */
 export const nextStep = ({ code, args, nextStep: given }: Said): string | null =>
   isFinding(code) ? fill(NEXT_STEPS[code], args) : (given ?? null)

@@ -1,4 +1,4 @@
-/** What plans say of labels and taints, of GPUs, and of what hosts of each architecture need. */
+/** Plan messages about labels, taints, GPUs and per-architecture images. */
 export const NODE_SENTENCES = {
   'gpu.found': '{host} gets the label gpu={gpu}, by its hardware',
   'gpu.none': '{host} has no GPU, so it gets no label gpu',

@@ -1,4 +1,4 @@
-/** What a plan does to its cluster; each goes on from «this plan». */
+/** Phrases that summarise a plan. Each one continues the sentence "This plan …". */
 export const OUTLINE_SENTENCES = {
   'outline.create': 'creates {cluster} with {hosts}',
   'outline.delete': 'deletes {cluster} with all its data',

@@ -2,7 +2,10 @@ import { randomFrom } from '@drover/test/kit/builders/random.ts'
 import { describe, expect, it } from 'vitest'
 import { type Placed, placeSteps } from './place-steps.ts'
 
-/** Steps as `round host step`; capitals have their place, `a.x` and `a.y` follow from each other. */
+/**
+ * Steps are written as `round host step`. Upper-case steps can't be moved, and `a.x` and `a.y` belong to the
+ * same family.
+ */
 const placed = (text: string): readonly string[] => {
   const steps = text.split(', ').map((one): Placed => {
     const [round = '', host = '', step = ''] = one.split(' ')

@@ -1,33 +1,33 @@
 /**
- * A step as far as its place in a list needs it: who takes it in which round, and which others are equal to
- * it.
+ * The fields needed to group and order a step for display: its host, its round, and a key that equal steps
+ * share.
  */
 export type Placed = {
   readonly host: string
   readonly round: number
   readonly key: string
-  /** It may happen in any round, as long as it is on the right side of what its host does beside it. */
+  /** The step may be shown in any round, as long as its order relative to its host's other steps is kept. */
   readonly isFree: boolean
-  /** Others of its host prepare it, or clear up after it. */
+  /** A main step is one that the host's other steps prepare for or clean up after. */
   readonly isMain: boolean
-  /** Of steps of one family each follows from the one before. */
+  /** Within a family, each step depends on the previous one. */
   readonly family: string
 }
 
-/** Rounds in which a host takes the step of a line. */
+/** The first and last round in which a host runs a group's step. */
 type Rounds = { readonly first: number; readonly last: number }
 type Line<T> = Pick<Placed, 'key' | 'isFree' | 'isMain' | 'family'> & {
   readonly steps: [T, ...T[]]
   readonly hosts: Map<string, Rounds>
 }
 
-/** True where a host takes the step of the first line in an earlier round than that of the second. */
+/** Returns true if some host runs the first group's step in an earlier round than the second group's. */
 const mustPrecede = <T>(one: Line<T>, other: Line<T>): boolean =>
   [...one.hosts].some(([host, { first }]) => first < (other.hosts.get(host)?.last ?? -1))
 
 /**
- * The lines from `limit` on with the one at `at` in front, behind those that must precede it; null where one
- * of these has to stay.
+ * Reorders the groups from `limit` on, so that the one at `at` and its prerequisites come first. Returns null
+ * if a prerequisite can't be moved.
  */
 const forward = <T>(
   lines: readonly Line<T>[],
@@ -46,8 +46,8 @@ const forward = <T>(
 }
 
 /**
- * Steps that a host takes more than once, as letting in one member after the other, have no one place to go
- * to.
+ * Finds steps that one host runs more than once, such as admitting members one by one. They have no single
+ * position to move to.
  */
 const findRepeated = (steps: readonly Placed[]): ReadonlySet<string> => {
   const seen = new Set<string>()
@@ -61,7 +61,10 @@ const findRepeated = (steps: readonly Placed[]): ReadonlySet<string> => {
   )
 }
 
-/** The line that a step may join, after others came forward for it where that was needed; null: none. */
+/**
+ * Returns the existing group that a step can join, moving groups earlier if necessary, or null if there is
+ * none.
+ */
 const lineFor = <T extends Placed>(
   lines: Line<T>[],
   { host, round, key, isFree, isMain, family }: T,
@@ -83,10 +86,10 @@ const lineFor = <T extends Placed>(
 }
 
 /**
- * Puts equal steps together, and gives the lines in order. The list is built from its end: a step joins the
- * last line of its equals that stands before all that its host does later, and where there is none such a
- * line comes forward if it can. So what prepares a step of a host stands before it, and a line stands where
- * the last of its steps is, or as late as that allows.
+ * Groups equal steps and returns the groups in display order. Working backwards, each step joins the last
+ * equal group that comes before its host's later steps, moving such a group earlier if needed and possible.
+ * As a result, preparation comes before the step that it prepares, and each group is as close to its last
+ * step as that allows.
  */
 export const placeSteps = <T extends Placed>(steps: readonly T[]): readonly (readonly [T, ...T[]])[] => {
   const repeated = findRepeated(steps)

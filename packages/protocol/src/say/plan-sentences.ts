@@ -1,4 +1,4 @@
-/** Why an action is planned, and what a finding found. */
+/** Messages for findings, and for the reasons that actions are planned. */
 export const PLAN_SENTENCES = {
   'why.binary': '{host} has {have}; the spec wants {want}',
   'have.none': 'no k3s',

@@ -1,4 +1,4 @@
-/** What ports of hosts are for. */
+/** Messages that describe the purpose of each open port. */
 export const PORT_SENTENCES = {
   'port.ssh': 'SSH',
   'port.api': 'Kubernetes API',

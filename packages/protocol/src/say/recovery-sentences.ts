@@ -1,4 +1,4 @@
-/** Messages about a coordinator whose database is older than its hosts. */
+/** Messages about a coordinator whose database was restored and is older than its hosts' state. */
 export const RECOVERY_SENTENCES = {
   'step.tokens.read': 'read the tokens of {cluster}, encrypted for the coordinator',
   'why.tokens.read': "the coordinator doesn't have the tokens that {host} uses",
@@ -22,7 +22,7 @@ export const RECOVERY_SENTENCES = {
     '{cluster} already runs on {host}: it keeps its tokens, which Drover reads from a server',
 } as const
 
-/** What to do about each of those findings. */
+/** The remedy for each coordinator recovery finding. */
 export const RECOVERY_FIXES = {
   'finding.restore-unconfirmed':
     'see how the hosts differ from the backup with drover recovery, then run drover recovery confirm',

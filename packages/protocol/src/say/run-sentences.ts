@@ -1,4 +1,4 @@
-/** What happened to a run, an order or a host. */
+/** Messages about events in runs, orders and hosts. */
 export const RUN_SENTENCES = {
   'run.started': 'run started: {who} approved plan {forecast}',
   'run.done': 'run done in {seconds} s (steps: {actions})',

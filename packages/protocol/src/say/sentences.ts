@@ -18,7 +18,10 @@ import { STEP_SENTENCES } from './step-sentences.ts'
 import { VIP_SENTENCES } from './vip-sentences.ts'
 import { WAIT_SENTENCES } from './wait-sentences.ts'
 
-/** Every explanation Drover can give: code to sentence, `{name}` filled with the argument of that name. */
+/**
+ * The complete message catalog, from code to template. Each `{name}` is replaced with the argument of that
+ * name.
+ */
 export const SENTENCES = {
   ...STEP_SENTENCES,
   ...PLAN_SENTENCES,

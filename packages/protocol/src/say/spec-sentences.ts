@@ -1,4 +1,4 @@
-/** What a spec was read as. */
+/** Messages that explain how a spec was interpreted. */
 export const SPEC_SENTENCES = {
   'spec.read-as': 'line {line} of the spec: {field} {typed} is read as {read}',
   'spec.left-out': 'line {line} of the spec: {field} is empty, so it counts as left out',

@@ -28,7 +28,7 @@ const step = (host: string, does: Said, more: Partial<Planned> = {}): Planned =>
     ...more,
   }) as Planned
 
-/** A plan of a server `s` and agents, a round for each list of steps. */
+/** Builds a plan for server `s` and two agents, with one round per list of steps. */
 const planOf = (...rounds: readonly (readonly Planned[])[]): Pick<ForecastShown, 'phases' | 'roles'> => ({
   phases: rounds.map((lines) => ({ lines: [...lines], waits: [] })),
   roles: ['s', 'a', 'b'].map((host) => ({

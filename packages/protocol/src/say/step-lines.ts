@@ -11,43 +11,48 @@ import { statesOfSteps, type StepState } from './step-states.ts'
 
 type Planned = ForecastShown['phases'][number]['lines'][number]
 
-/** What the cluster is after a step, and how many servers it could lose before. */
+/** The cluster's etcd membership after a step, and how many server failures it tolerated before. */
 export type After = Pick<Planned, 'members' | 'voters' | 'tolerates'> & { readonly toleratedBefore: number }
 
-/** A line of a plan as people read it: one step, for all the hosts that take it. */
+/** One displayed line of a plan: a step, merged across all hosts that run it. */
 export type StepLine = {
   readonly kind: string
-  /** Null: nobody planned it, but the run is at it. */
+  /** Null for a step that the run is executing although it was not in the plan. */
   readonly class: Planned['class'] | null
   readonly does: Said
-  /** Who carries it out, in natural order. */
+  /** The hosts that execute the step, in natural order. */
   readonly hosts: readonly string[]
   readonly why: readonly Alike<Planned>[]
   readonly touches: readonly Touch[]
-  /** In how many rounds the hosts take it, one after the other; 1: all may at once. */
+  /**
+   * The number of consecutive rounds in which hosts run the step. 1 means that all can run it in parallel.
+   */
   readonly rounds: number
-  /** Null where the cluster is as it was, or where the next line belongs to the same change. */
+  /** Null if the membership doesn't change, or if the next line is part of the same change. */
   readonly after: After | null
-  /** How many steps it stands for, and how many of them are done, or turned out not to be needed. */
+  /**
+   * The number of steps that the line represents. `done` counts those that finished or turned out to be
+   * unnecessary.
+   */
   readonly steps: number
   readonly done: number
-  /** The last attempt at each step that the run has begun. */
+  /** The latest attempt at each step that the run has started. */
   readonly orders: readonly OrderShown[]
 }
 
 type Step = Placed & { readonly planned: Planned; readonly does: Said; readonly state: StepState }
 
-/** The host that a step is about, which may not be the one that carries it out. */
+/** Returns the host that a step targets, which may differ from the host that executes it. */
 const subjectOf = ({ does, host }: Planned): string => String(does.args['host'] ?? host)
 
-/** What a step is in a list: what differs from host to host, or only matters for one, is a detail. */
+/** Shorter messages for step lists, without the details that differ between hosts. */
 const SHORT: Readonly<Partial<Record<SaidCode, SaidCode>>> = {
   'step.schedule.set': 'step.schedule.set.each',
   'step.schedule.set.later': 'step.schedule.set.each',
   'step.firewall.stage': 'step.firewall.stage.each',
   'step.firewall.commit': 'step.firewall.commit.each',
 }
-/** A k3s that runs is restarted by the step that starts one. */
+/** The start step restarts a k3s that is already running, so it is then described as a restart. */
 const RESTARTS: typeof SHORT = {
   'step.k3s.start.agent': 'step.k3s.restart.agent',
   'step.k3s.start.server': 'step.k3s.restart.server',
@@ -75,8 +80,8 @@ const stepsOf = (
   const steps = all.map(({ planned, round }, at): Step => {
     const [host, does] = [subjectOf(planned), doesOf(planned)]
     const isPrepared = planned.class === 'prepare' || planned.class === 'observe'
-    // Preparations, and what agents go through, are one line whenever they happen; of what changes servers the
-    // order is the point.
+    // Preparation steps and steps on k3s agents merge into one line across rounds. Steps that change servers
+    // don't, because their order matters.
     const isFree = isPrepared || agents.has(host)
     const isMain = !isPrepared || planned.kind === 'k3s.start'
     const [family = ''] = planned.kind.split('.')
@@ -94,7 +99,7 @@ const touchesOf = (steps: readonly Step[]): readonly Touch[] => [
   ).values(),
 ]
 
-/** Hosts that something is done to are named in what is done. */
+/** Merges the steps' messages, listing the target hosts by name. */
 const mergeDoes = (steps: readonly [Step, ...Step[]]): Said => {
   const [first, ...rest] = steps
   const does = mergeSaid([first.does, ...rest.map((step) => step.does)])
@@ -125,7 +130,10 @@ const lineOf = (steps: readonly [Step, ...Step[]], after: After | null): StepLin
   }
 }
 
-/** What each line makes of the cluster; of lines that belong to one change of its servers the last one tells. */
+/**
+ * Computes the etcd membership after each line. If several lines form one membership change, only the last
+ * one reports it.
+ */
 const aftersOf = (
   lines: readonly (readonly [Step, ...Step[]])[],
   first: Planned | undefined,
@@ -165,8 +173,8 @@ const unplanned = (orders: readonly OrderShown[]): readonly StepLine[] =>
   }))
 
 /**
- * The steps of a plan as a list that a person can take in: those that are equal apart from the host are one
- * line. With a run, what has become of each.
+ * Turns a plan into a readable list, merging steps that differ only by host into one line. If a run is given,
+ * each line includes its progress.
  */
 export const stepLines = (
   forecast: Pick<ForecastShown, 'phases' | 'roles'>,

@@ -3,7 +3,7 @@ import { say } from './render.ts'
 import { shortNames } from './host-names.ts'
 import type { StepLine } from './step-lines.ts'
 
-/** What a step means that is planned for such a reason, where that interrupts the API or cannot be undone. */
+/** Maps a step's reason to a warning, for steps that interrupt the API or can't be undone. */
 const RISKS: Readonly<Partial<Record<SaidCode, SaidCode>>> = {
   'why.restart.server': 'risk.restart',
   'why.renew.server': 'risk.restart',
@@ -11,7 +11,7 @@ const RISKS: Readonly<Partial<Record<SaidCode, SaidCode>>> = {
   'why.delete': 'risk.delete',
 }
 
-/** What a person should know of a plan before approving it, and no finding says. */
+/** Returns the warnings that a user should see before approving a plan, beyond its findings. */
 export const stepRisks = (lines: readonly StepLine[]): readonly Said[] =>
   [...new Set(Object.values(RISKS))].flatMap((risk) => {
     const hosts = lines

@@ -1,4 +1,4 @@
-/** What a step will do, for forecasts, logs and docs. */
+/** Messages that describe each step, for plans, logs and docs. */
 export const STEP_SENTENCES = {
   'step.binary.install': 'install k3s {version} (origin: {origin})',
   'step.sysctl.set': 'set {values}, now and at every boot',

@@ -5,10 +5,13 @@ import { alikeKey } from './alike.ts'
 
 type Planned = ForecastShown['phases'][number]['lines'][number]
 
-/** What has become of a step: its last attempt, nothing yet (null), or that it turned out not to be needed. */
+/**
+ * A planned step's progress: its latest order, `skipped` if it turned out to be unnecessary, or null if it
+ * has not started.
+ */
 export type StepState = OrderShown | 'skipped' | null
 
-/** What has become of each planned step, and orders that are under way although no step foresaw them. */
+/** The state of each planned step, plus unfinished orders that were not in the plan. */
 export type StepStates = { readonly of: readonly StepState[]; readonly others: readonly OrderShown[] }
 
 /** True for a step that failed, was refused or was abandoned. */
@@ -19,7 +22,7 @@ type Doing = { readonly kind: string; readonly host: string; readonly does: Said
 
 const keyOf = ({ kind, host, does }: Doing): string => `${host} ${kind} ${alikeKey(does)}`
 
-/** Each thing that was begun, by what it is, as the last attempt at it and in the order of their beginning. */
+/** Groups orders by step, in start order, keeping only the latest attempt of each. */
 const begunIn = (orders: readonly OrderShown[]): ReadonlyMap<string, OrderShown[]> => {
   const begun = new Map<string, OrderShown[]>()
   for (const order of orders.toSorted((a, b) => a.createdAt - b.createdAt)) {
@@ -30,11 +33,11 @@ const begunIn = (orders: readonly OrderShown[]): ReadonlyMap<string, OrderShown[
   return begun
 }
 
-/** Of each thing that a run has begun the last attempt: what was tried before it is history. */
+/** Returns the latest attempt at each step that a run has started. */
 export const lastAttempts = (orders: readonly OrderShown[]): readonly OrderShown[] =>
   [...begunIn(orders).values()].flat()
 
-/** A step that was not begun although a later one of its host was, is not needed any more. */
+/** Marks a step as skipped if it never started although a later step on its host did. */
 const withSkipped = (steps: readonly Planned[], states: readonly StepState[]): readonly StepState[] => {
   const reached = new Set<string>()
   return states
@@ -49,8 +52,8 @@ const withSkipped = (steps: readonly Planned[], states: readonly StepState[]): r
 }
 
 /**
- * Finds what a run has made of the steps of its plan. Where the same step is planned for a host twice, the
- * first that was begun is the first that was planned.
+ * Matches a run's orders to the steps of its plan. If a step is planned twice for a host, the orders are
+ * matched in sequence.
  */
 export const statesOfSteps = (steps: readonly Planned[], run: RunShown | null): StepStates => {
   if (run === null) return { of: steps.map(() => null), others: [] }

@@ -1,8 +1,8 @@
 import type { RunShown } from '../resources/run.ts'
 
-/** How many steps of a run are done. A kubeconfig that somebody asked for meanwhile is no step of it. */
+/** Counts a run's finished steps. Kubeconfig requests served during the run are not part of it. */
 export const stepsDone = (run: RunShown): number =>
   run.orders.filter((order) => order.state === 'done' && order.kind !== 'kubeconfig.read').length
 
-/** The steps of a run: what hosts said meanwhile may have asked for more than its plan has. */
+/** Returns a run's total number of steps, which can exceed the plan's if host reports called for more. */
 export const stepsOf = (run: RunShown): number => Math.max(run.planned, stepsDone(run))

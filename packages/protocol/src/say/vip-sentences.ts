@@ -1,4 +1,4 @@
-/** What plans say of the one address that servers share. */
+/** Plan messages about the servers' virtual IP. */
 export const VIP_SENTENCES = {
   'why.vip': "{host} doesn't share it yet",
   'why.vip.peers': 'the servers that keep {address} have changed',

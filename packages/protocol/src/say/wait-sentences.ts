@@ -1,4 +1,4 @@
-/** What a wait waits for, and what ends it. */
+/** Messages that give the reason and the end condition of each wait. */
 export const WAIT_SENTENCES = {
   'wait.absent':
     "{away} of the {members} old etcd members can't be reached, and a quorum of {quorum} could keep the old cluster running: {host} has to be stopped first",

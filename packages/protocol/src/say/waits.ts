@@ -3,19 +3,25 @@ import { span } from './amounts.ts'
 import { render } from './render.ts'
 
 /**
- * Waits that say something of their own: that for an order tells no more than the order itself, until its
- * host falls silent.
+ * Drops waits for a running order, which add nothing to the order's own status unless its host becomes
+ * unreachable.
  */
 export const tellingWaits = (waits: readonly WaitShown[]): readonly WaitShown[] =>
   waits.filter(({ reason }) => reason.code !== 'wait.order')
 
-/** Waits that nobody is asked about: a window opens in any case, and who is away holds nobody up. */
+/**
+ * These waits never need the operator: an upgrade window always opens eventually, and an offline host doesn't
+ * block the others.
+ */
 const UNASKED: readonly WaitShown['reason']['code'][] = ['wait.window', 'wait.window.renew', 'wait.away']
 
-/** When a wait ends in a question. */
+/**
+ * Describes when a wait times out and needs the operator's attention. Returns an empty string for a wait that
+ * never does.
+ */
 export const asksAfter = ({ reason, limitMs }: WaitShown): string =>
   UNASKED.includes(reason.code) ? '' : `; asks you after ${span(limitMs)}`
 
-/** A wait with its age, its end and its limit. */
+/** Formats a wait with its duration, reason, end condition and time limit. */
 export const waitText = (wait: WaitShown, now: number): string =>
   `waiting ${span(now - (wait.since ?? now))}: ${render(wait.reason)}; ends when ${render(wait.endsWhen)}${asksAfter(wait)}`

@@ -13,7 +13,7 @@ const planOf = ({ cluster }: Sight, forecast: string): string => `/c/${cluster.n
 const nextLines = (next: string | null): readonly string[] =>
   next === null ? [] : [`Next: ${asSentence(next)}`]
 
-/** There is nothing to go back to, although there should be by now. */
+/** Reports a cluster that has no restore point although its first snapshot is overdue. */
 export const noRestorePoint: Concern = ({ cluster: { name, restorePoint, snapshotDueAt, votes }, now }) =>
   restorePoint !== null || snapshotDueAt === null || now < snapshotDueAt + PATIENCE_MS || votes.of === 0
     ? []
@@ -28,7 +28,7 @@ export const noRestorePoint: Concern = ({ cluster: { name, restorePoint, snapsho
         },
       ]
 
-/** A run that goes no further by itself. */
+/** Reports a run that is paused or needs the operator's attention. */
 export const runAsks: Concern = (sight) => {
   const { name, run } = sight.cluster
   if (run === null || run.said === null) return []
@@ -45,7 +45,7 @@ export const runAsks: Concern = (sight) => {
   ]
 }
 
-/** A plan that nobody has approved or discarded. */
+/** Reports a plan that is waiting for approval. */
 export const planWaits: Concern = (sight) => {
   const { name, pending } = sight.cluster
   if (pending === null) return []
@@ -62,7 +62,7 @@ export const planWaits: Concern = (sight) => {
   ]
 }
 
-/** A run that needs nobody. */
+/** Reports a run that is progressing normally. */
 export const runGoes: Concern = (sight) => {
   const { name, run, waits } = sight.cluster
   if (run === null || run.said !== null) return []
@@ -83,7 +83,7 @@ export const runGoes: Concern = (sight) => {
   ]
 }
 
-/** Findings that are more than a note, alike ones together. */
+/** Reports the findings above note level, grouping similar ones. */
 export const findings: Concern = ({ cluster, remedy }) =>
   groupAlike(
     cluster.findings.filter(({ level }) => level !== 'note'),

@@ -1,7 +1,4 @@
-/**
- * The minutes, hours, days, months and weekdays (0 Sunday) of a cron expression; `anyDay`, `anyWeekday`: the
- * field is `*`.
- */
+/** A parsed cron expression. Weekday 0 is Sunday. `anyDay` and `anyWeekday` are true if that field is `*`. */
 export type Cron = {
   readonly minutes: readonly number[]
   readonly hours: readonly number[]
@@ -25,8 +22,8 @@ const PART = /^(?:\*|(\d{1,2})(?:-(\d{1,2}))?)(?:\/(\d{1,2}))?$/
 type Span = readonly [least: number, most: number]
 
 /**
- * First, last and step of one part such as `5`, `1-5`, `*` + `/2`; null where it is none. A step needs a
- * range.
+ * Parses one term, such as `5`, `1-5` or `*` + `/2`, into first, last and step. Returns null if it is
+ * invalid, which includes a step without a range.
  */
 const boundsOf = (
   part: string,
@@ -41,7 +38,7 @@ const boundsOf = (
   return [Number(first), Number(last), by]
 }
 
-/** The values of one part; null where it is none or out of bounds. */
+/** Expands one term into its values, or returns null if it is invalid or out of range. */
 const parsePart = (part: string, span: Span): readonly number[] | null => {
   const bounds = boundsOf(part, span)
   if (bounds === null) return null
@@ -57,9 +54,9 @@ const parseField = (text: string, span: Span): readonly number[] | null => {
 }
 
 /**
- * Reads five fields of numbers, ranges, lists and steps; null for anything else. A day of the month and a
- * weekday that are both given mean different things to different programs, so that is refused; 7 is Sunday as
- * well as 0.
+ * Parses a five-field cron expression of numbers, ranges, lists and steps, or returns null. Restricting both
+ * the day of the month and the weekday is rejected, because cron implementations disagree on its meaning.
+ * Both 0 and 7 mean Sunday.
  */
 export const parseCron = (text: string): Cron | null => {
   const fields = text.split(' ')

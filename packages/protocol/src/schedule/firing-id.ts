@@ -1,24 +1,24 @@
 import { type OrderId, OrderIdSchema, type Time } from '../ids.ts'
 
 /**
- * What a host orders of itself: `sched` makes what a schedule plans for a time, `prune` removes what was made
- * for it, `tidy` what Drover kept around changes.
+ * The jobs that a host starts on its own: `sched` takes a scheduled snapshot, `prune` deletes one, and `tidy`
+ * removes old data that Drover kept around changes.
  */
 export type FiringWhat = 'sched' | 'prune' | 'tidy'
-/** A firing by what names it; `at` is the planned time, a whole minute. */
+/** Identifies one scheduled job. `at` is its planned time, in whole minutes. */
 export type Firing = { readonly what: FiringWhat; readonly schedule: string; readonly at: Time }
 
 const FORM = /^(sched|prune|tidy)-([a-z](?:[a-z0-9-]{0,22}[a-z0-9])?)-(\d{4})(\d\d)(\d\d)t(\d\d)(\d\d)z$/
 
-/** A planned time in the form that names carry, such as `20261121t1800z`. */
+/** Formats a planned time for use in names, such as `20261121t1800z`. */
 export const timeName = (at: Time): string =>
   `${new Date(at).toISOString().slice(0, 16).replaceAll(/[-:]/g, '').toLowerCase()}z`
 
-/** The order id of a firing: the same firing always has the same, which is why it never happens twice. */
+/** Returns a scheduled job's order id. The id is deterministic, which prevents the job from running twice. */
 export const firingId = ({ what, schedule, at }: Firing): OrderId =>
   OrderIdSchema.parse(`${what}-${schedule}-${timeName(at)}`)
 
-/** The firing that an order id names; null for an order of the coordinator. */
+/** Parses the order id of a scheduled job. Returns null for an order from the coordinator. */
 export const readFiringId = (id: string): Firing | null => {
   const found = FORM.exec(id)
   if (found === null) return null

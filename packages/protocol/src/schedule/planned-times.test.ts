@@ -15,7 +15,7 @@ const zone = (name: string): WallClock => {
 }
 const shown = (at: number | null): string => (at === null ? 'never' : new Date(at).toISOString().slice(0, 16))
 
-/** The next `count` planned instants after a moment. */
+/** Returns the next `count` scheduled times after `from`. */
 const next = (text: string, timeZone: string, about: { from: string; count: number }): readonly string[] => {
   const times: string[] = []
   let at: number | null = Date.parse(about.from)

@@ -1,13 +1,13 @@
 import type { Ms, Time } from '../ids.ts'
 import type { Cron } from './cron.ts'
 
-/** What a zone's clocks show at an instant, as ms since 1970 as if that were UTC. */
+/** Converts an instant to a time zone's local time, expressed in ms since 1970 as if it were UTC. */
 export type WallClock = (at: Time) => Time
 
 const MINUTE: Ms = 60_000
 const HOUR: Ms = 3_600_000
 const DAY: Ms = 86_400_000
-/** Every date comes again within eight years, also a 29 February. */
+/** Every calendar date, including 29 February, recurs within eight years. */
 const MOST_DAYS = 8 * 366 + 2
 
 const startOf = (wall: Time): Time => Math.floor(wall / DAY) * DAY
@@ -27,9 +27,9 @@ const wallTimes = (cron: Cron, day: Time): readonly Time[] =>
 const offsetAt = (clock: WallClock, at: Time): Ms => clock(at) - at
 
 /**
- * The instants at which clocks show a wall time. Where they are set back it comes twice: both count for what
- * runs every hour, else the first. Where they are set forward it never comes: then it is as if they had not
- * been, for what does not run every hour.
+ * Converts a local time to instants across a daylight saving change. A repeated time counts twice for hourly
+ * schedules, and otherwise only the first time. A skipped time is dropped for hourly schedules, and otherwise
+ * uses the offset from before the change.
  */
 const instantsOf = (
   wall: Time,
@@ -43,7 +43,7 @@ const instantsOf = (
   return hourly ? there : there.slice(0, 1)
 }
 
-/** All planned instants of one day of the calendar, in order. */
+/** Returns all scheduled instants of one calendar day, in order. */
 const instantsIn = (cron: Cron, clock: WallClock, day: Time): readonly Time[] => {
   if (!isDay(cron, day)) return []
   const [before, after] = [offsetAt(clock, day - DAY), offsetAt(clock, day + 2 * DAY)]
@@ -53,7 +53,10 @@ const instantsIn = (cron: Cron, clock: WallClock, day: Time): readonly Time[] =>
   return [...new Set(walls.flatMap((wall) => instantsOf(wall, about)))].toSorted((a, b) => a - b)
 }
 
-/** Looks through the days around `at` together, since clocks that are set may mix them up, then on day by day. */
+/**
+ * Searches the three days around `at` together, because a clock change can move instants between them, and
+ * then continues day by day.
+ */
 const search = (
   about: { readonly cron: Cron; readonly clock: WallClock; readonly at: Time; readonly way: 1 | -1 },
   choose: (instants: readonly Time[]) => Time | undefined,
@@ -69,10 +72,10 @@ const search = (
   return null
 }
 
-/** The latest planned instant that is not after `at`, or null where there is none in eight years. */
+/** Returns the latest scheduled time at or before `at`, or null if there is none within eight years. */
 export const plannedBefore = (cron: Cron, clock: WallClock, at: Time): Time | null =>
   search({ cron, clock, at, way: -1 }, (instants) => instants.findLast((instant) => instant <= at))
 
-/** The first planned instant after `at`, or null where there is none in eight years. */
+/** Returns the first scheduled time after `at`, or null if there is none within eight years. */
 export const plannedAfter = (cron: Cron, clock: WallClock, at: Time): Time | null =>
   search({ cron, clock, at, way: 1 }, (instants) => instants.find((instant) => instant > at))

@@ -3,7 +3,7 @@ import { canonicalJson, type Json } from '../json.ts'
 import { DatastoreSchema } from '../datastore.ts'
 import { parseCron } from './cron.ts'
 
-/** Name of a schedule: it becomes part of the names of what it makes. */
+/** A schedule's name, which becomes part of the names of its snapshots. */
 export const ScheduleNameSchema = z
   .string()
   .regex(
@@ -20,7 +20,10 @@ export const CronSchema = z
     'must be a cron expression with five fields, using numbers, ranges, lists and steps, and either a day of the month or a weekday, not both',
   )
 
-/** The name of a time zone; whether there is such a zone is asked where its tables are. */
+/**
+ * An IANA time zone name. Only the syntax is checked here, because checking that the zone exists needs the
+ * time zone tables.
+ */
 export const TimeZoneSchema = z
   .string()
   .regex(
@@ -28,7 +31,10 @@ export const TimeZoneSchema = z
     'must be an IANA time zone such as UTC or Europe/Berlin',
   )
 
-/** What a host does again and again by itself: when, what, and how many good results stay. */
+/**
+ * A recurring job that a host runs on its own: when it runs, what it does, and how many good snapshots to
+ * keep.
+ */
 export const ScheduleSchema = z.lazy(() =>
   z.strictObject({
     name: ScheduleNameSchema,
@@ -52,9 +58,8 @@ export const ScheduleSchema = z.lazy(() =>
     keep: z.int().min(1).max(64).describe('how many good snapshots stay on the host'),
   }),
 )
-/** See {@link ScheduleSchema}. */
 export type Schedule = z.infer<typeof ScheduleSchema>
 
-/** The text by which schedules are compared; null for none. */
+/** Serialises schedules canonically, for comparison. Returns null for an empty list. */
 export const schedulesText = (schedules: readonly Schedule[]): string | null =>
   schedules.length === 0 ? null : canonicalJson(schedules as unknown as Json)

@@ -10,8 +10,8 @@ const FIELDS = {
 } as const
 
 /**
- * The clock of an IANA time zone such as `Europe/Berlin`, or null where there is no such zone. It brings
- * tables of 8 MB into a process: the resident agent leaves it to a child.
+ * Returns the clock of an IANA time zone such as `Europe/Berlin`, or null if the zone is unknown. This loads
+ * 8 MB of tables, so the resident agent calls it only in a child process.
  */
 export const wallClockOf = (timeZone: string): WallClock | null => {
   const format = formatOf(timeZone)

@@ -9,12 +9,14 @@ const SPAN = `${DAY}(?:-${DAY})?`
 const CLOCK = '(\\d{1,2}):(\\d\\d)'
 const FORM = new RegExp(`^(?:(${SPAN}(?:,${SPAN})*) )?${CLOCK}-${CLOCK}$`, 'i')
 
-/** When a window opens, on its days, and at which time of any day it closes. */
+/**
+ * A time window as two cron schedules: it opens on its listed days, and closes at a fixed time on any day.
+ */
 type Window = { readonly opens: Cron; readonly closes: Cron }
 
 const dayOf = (name: string): number => DAYS.findIndex((day) => day === name.toLowerCase())
 
-/** `Fri-Mon` goes over the end of the week. */
+/** Expands a range of weekdays. `Fri-Mon` wraps around the end of the week. */
 const daysOf = (span: string): readonly number[] => {
   const [first = '', last = first] = span.split('-')
   const count = (dayOf(last) - dayOf(first) + 7) % 7
@@ -25,8 +27,8 @@ const timeOf = (hour: string | undefined, minute: string | undefined): string =>
   `${String(Number(minute))} ${String(Number(hour))} * *`
 
 /**
- * Reads `Sat 02:00-05:00`, `Mon-Fri 22:00-04:00` or, for every day, `02:00-05:00`; null for anything else. A
- * window that closes before it opens does so on the next day, and 24:00 is midnight.
+ * Parses `Sat 02:00-05:00`, `Mon-Fri 22:00-04:00` or, for every day, `02:00-05:00`. Returns null if the text
+ * is invalid. An end time before the start time is on the next day, and 24:00 is midnight.
  */
 export const parseWindow = (text: string): Window | null => {
   const found = FORM.exec(text)
@@ -38,7 +40,7 @@ export const parseWindow = (text: string): Window | null => {
   return from === to || opens === null || closes === null ? null : { opens, closes }
 }
 
-/** A span of the week in which something may begin. */
+/** A recurring weekly time window, such as the window in which upgrades may start. */
 export const WindowSchema = z
   .string()
   .refine(
@@ -46,7 +48,7 @@ export const WindowSchema = z
     'must be a span of hours, with days or without, such as Sat 02:00-05:00 or Mon-Fri 22:00-04:00',
   )
 
-/** Null while a window is open, else when it opens next, by the clocks of a zone. */
+/** Returns when a window next opens in the given time zone, or null if it is open now. */
 export const opensNext = (text: string, clock: WallClock, now: Time): Time | null => {
   const window = parseWindow(text)
   if (window === null) return null

@@ -10,7 +10,7 @@ const ImageSchema = z.strictObject({
   sha256: Sha256Schema,
 })
 
-/** Puts the k3s binary (and air-gap images) on the host, always by hash; starts nothing. */
+/** Installs the k3s binary and air-gap images, verified by hash, without starting anything. */
 export const binaryInstall = defineStep({
   kind: 'binary.install',
   summary:

@@ -5,7 +5,9 @@ import { say } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 import { asNewcomer } from './k3s-set-aside.ts'
 
-/** Has a server whose address has changed give up its etcd member, so that it can join with the new one. */
+/**
+ * Discards the etcd member of a server whose address has changed, so that it can rejoin with the new address.
+ */
 export const etcdLeave = defineStep({
   kind: 'etcd.leave',
   summary:

@@ -4,8 +4,8 @@ import { say } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
 /**
- * Gives a vote to the learner of a server that joins, as soon as etcd lets it: k3s itself would do it by a
- * clock of 15 s.
+ * Promotes a joining server's etcd learner as soon as etcd allows it, instead of waiting for the 15 s timer
+ * of k3s.
  */
 export const etcdPromote = defineStep({
   kind: 'etcd.promote',

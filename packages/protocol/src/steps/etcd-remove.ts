@@ -3,7 +3,7 @@ import { ClusterNameSchema, HostIdSchema, NameSchema } from '../ids.ts'
 import { say } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
-/** Takes the etcd member of another server out of the cluster, on one that votes. */
+/** Removes another server's etcd member. The step runs on a voting server. */
 export const etcdRemove = defineStep({
   kind: 'etcd.remove',
   summary:

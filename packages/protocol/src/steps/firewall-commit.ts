@@ -6,7 +6,7 @@ import { Sha256Schema } from '../ids.ts'
 import { say } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
-/** Keeps the rules that are staged: for good, and back before k3s at every boot. */
+/** Makes the staged firewall rules permanent, and loads them before k3s at every boot. */
 export const firewallCommit = defineStep({
   kind: 'firewall.commit',
   summary:

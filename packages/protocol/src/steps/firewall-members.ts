@@ -8,7 +8,7 @@ import { Sha256Schema } from '../ids.ts'
 import { say } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
-/** Lets new members in and old ones out, element by element; the rules stay as they are. */
+/** Adds and removes individual member addresses in the firewall, without changing the rules. */
 export const firewallMembers = defineStep({
   kind: 'firewall.members',
   summary:

@@ -4,7 +4,7 @@ import { FIREWALL } from '../firewall/paths.ts'
 import { say } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
-/** Takes the whole firewall off the host: no trace is left, every port is as open as it was without it. */
+/** Removes Drover's firewall completely, leaving every port as it was before. */
 export const firewallRemove = defineStep({
   kind: 'firewall.remove',
   summary:

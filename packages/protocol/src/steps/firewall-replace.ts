@@ -5,7 +5,7 @@ import { FIREWALL } from '../firewall/paths.ts'
 import { say } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
-/** Turns ufw or firewalld off where Drover's rules are kept, or on again. */
+/** Disables ufw or firewalld on a host that has Drover's committed rules, or enables it again. */
 export const firewallReplace = defineStep({
   kind: 'firewall.replace',
   summary:

@@ -7,7 +7,9 @@ import { DigestsSchema, rulesDigest, RulesSchema } from '../firewall/ruleset.ts'
 import { say } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
-/** Puts rules in force for a while: unless they are committed, the host goes back by itself. */
+/**
+ * Applies firewall rules on trial. The host rolls them back automatically unless they are committed in time.
+ */
 export const firewallStage = defineStep({
   kind: 'firewall.stage',
   summary:

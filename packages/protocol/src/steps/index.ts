@@ -36,7 +36,9 @@ import { snapshotTake } from './snapshot-take.ts'
 import { snapshotTidy } from './snapshot-tidy.ts'
 import { scheduleSet } from './schedule-set.ts'
 
-/** The catalogue of steps: the one list that wire, agent registry, docs and contract tests derive from. */
+/**
+ * The catalogue of steps. The wire format, agent registry, docs and contract tests are all derived from it.
+ */
 export const STEPS = {
   'binary.install': binaryInstall,
   'sysctl.set': sysctlSet,
@@ -78,10 +80,7 @@ export const STEPS = {
 
 /** The kind of a step, such as `k3s.start`. */
 export type StepKind = keyof typeof STEPS
-/** A kind's params. */
 export type StepParams<K extends StepKind> = z.infer<(typeof STEPS)[K]['params']>
-/** A kind's result. */
 export type StepResult<K extends StepKind> = z.infer<(typeof STEPS)[K]['result']>
 
-/** True for the name of a step of the catalogue. */
 export const isStepKind = (kind: string): kind is StepKind => Object.hasOwn(STEPS, kind)

@@ -8,7 +8,7 @@ import { K3sVersionSchema } from '../k3s/version.ts'
 import { say } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
-/** Takes over a k3s that runs: its settings go into Drover's files, and it goes on running. */
+/** Adopts a running k3s by moving its settings into Drover's files, without restarting it. */
 export const k3sAdopt = defineStep({
   kind: 'k3s.adopt',
   summary:

@@ -34,8 +34,8 @@ const notYet = ({ role, claim: { incarnation } }: Params): K3s => ({
 })
 
 /**
- * A claim alone is nothing that k3s reads; another server to find the cluster by, and other labels, are
- * nothing that needs a restart.
+ * Predicts the k3s state after a config change. A new claim, join server or set of labels doesn't require a
+ * restart.
  */
 const stillAs = (k3s: K3s, { own, capability }: HostView, { claim, config, held }: Params): K3s => {
   const counts = capability >= Capability.nodeLabels ? restartText : startText
@@ -47,7 +47,7 @@ const stillAs = (k3s: K3s, { own, capability }: HostView, { claim, config, held 
   }
 }
 
-/** Writes the drop-in, the token files, the unit, the scripts and the claim; starts nothing. */
+/** Writes the k3s config drop-in, token files, unit, scripts and claim, without starting anything. */
 export const k3sConfig = defineStep({
   kind: 'k3s.config',
   summary:

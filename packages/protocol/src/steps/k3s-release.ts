@@ -6,7 +6,10 @@ import { BARE_FACTS } from '../facts/index.ts'
 import { say } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
-/** Gives a k3s back: its settings go into k3s's own files, and nothing of Drover is left around it. */
+/**
+ * Releases k3s from Drover's management by moving its settings into the standard k3s files and removing
+ * Drover's own.
+ */
 export const k3sRelease = defineStep({
   kind: 'k3s.release',
   summary:

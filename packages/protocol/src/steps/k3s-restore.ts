@@ -5,10 +5,7 @@ import { say } from '../say/render.ts'
 import { SnapshotNameSchema } from '../snapshot.ts'
 import { defineStep } from '../step.ts'
 
-/**
- * Puts a snapshot in the place of a server's datastore, under a new incarnation; the start is a step of its
- * own.
- */
+/** Replaces a server's datastore with a snapshot, under a new incarnation. A separate step starts k3s. */
 export const k3sRestore = defineStep({
   kind: 'k3s.restore',
   summary:

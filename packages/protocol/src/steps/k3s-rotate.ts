@@ -8,14 +8,17 @@ import { defineStep } from '../step.ts'
 const SAID = { 'server-token': 'step.k3s.rotate.server-token', ca: 'step.k3s.rotate.ca' } as const
 const KEY_STEPS = ['step.k3s.rotate.key-1', 'step.k3s.rotate.key-2', 'step.k3s.rotate.key-3'] as const
 
-/** What of a server's own files changes at once; it takes its CAs from the datastore at its next start. */
+/**
+ * The files on the server that change immediately. The CAs are instead read from the datastore at the next
+ * start.
+ */
 const FILES = {
   'server-token': [K3S.serverToken],
   ca: [],
   'encryption-keys': [`${K3S.data}/server/cred/encryption-config.json`],
 } as const
 
-/** Replaces a token or key that the datastore keeps for all servers, through one that runs. */
+/** Rotates a token or key that the datastore holds for all servers. The step runs on one running server. */
 export const k3sRotate = defineStep({
   kind: 'k3s.rotate',
   summary:

@@ -5,7 +5,7 @@ import { say } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 import type { HostFacts } from '../view.ts'
 
-/** What is so of a server's k3s once it is stopped and has no data. */
+/** Predicts a server's k3s fact after k3s is stopped and its data is moved away. */
 export const asNewcomer = (
   known: HostFacts['k3s'] | undefined,
   incarnation: number,
@@ -16,8 +16,8 @@ export const asNewcomer = (
 }
 
 /**
- * Takes a server out of the incarnation before: its k3s is stopped and its data are set aside, so that it can
- * join the one that goes on.
+ * Stops k3s on a server and moves its data from before a restore to a rollback copy, so that the server can
+ * join the restored cluster.
  */
 export const k3sSetAside = defineStep({
   kind: 'k3s.set-aside',

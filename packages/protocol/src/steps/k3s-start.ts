@@ -5,7 +5,7 @@ import { unitOf } from '../k3s/paths.ts'
 import { say } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
-/** What of the params the unit is up with. */
+/** The params that determine the state of the running unit. */
 type Up = {
   readonly role: 'server' | 'agent'
   readonly incarnation: number
@@ -32,7 +32,7 @@ const upAs = (
   }
 }
 
-/** Starts (or, where it runs with older settings, restarts) the k3s unit and stays until it is up. */
+/** Starts the k3s unit, or restarts it if its settings are outdated, and waits until it is up. */
 export const k3sStart = defineStep({
   kind: 'k3s.start',
   summary:
@@ -73,7 +73,8 @@ export const k3sStart = defineStep({
       hosts: {
         [host]: {
           k3s: upAs(params, view.hosts[host]?.own),
-          // A new Node has its labels and taints by its settings, but no note of who gave them.
+          // A new Node gets its labels and taints from its config, but has no record that Drover manages
+          // them.
           given: view.hosts[host]?.heard.given ?? [],
           ...(isMember ? { etcd: 'voter' as const, listed: 'voter' as const } : {}),
         },

@@ -6,8 +6,7 @@ import { say } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
 /**
- * Moves the objects of a server from SQLite to etcd, with a copy to go back to; k3s itself does the moving at
- * its start.
+ * Migrates a server from SQLite to etcd, keeping a rollback copy. k3s itself moves the data when it starts.
  */
 export const k3sToEtcd = defineStep({
   kind: 'k3s.to-etcd',

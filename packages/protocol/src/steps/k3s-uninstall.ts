@@ -8,7 +8,7 @@ import { BARE_FACTS } from '../facts/index.ts'
 import { say } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
-/** Takes k3s off the host and proves that nothing of it is left. */
+/** Uninstalls k3s and verifies that nothing is left behind. */
 export const k3sUninstall = defineStep({
   kind: 'k3s.uninstall',
   summary:
@@ -64,8 +64,8 @@ export const k3sUninstall = defineStep({
       vip: { ...(own?.vip ?? BARE_FACTS.vip), text: null, holds: false },
       etcd: 'none' as const,
     }
-    // With a cluster that is deleted its Nodes are gone; else somebody has to delete the Node of a host that
-    // left.
+    // Deleting a cluster also removes its Nodes. When a single host leaves, a separate step must delete its
+    // Node.
     const all = request === undefined ? gone : { ...gone, node: 'absent' as const }
     return { hosts: { [host]: own?.route === 'ours' ? { ...all, route: 'none' } : all } }
   },

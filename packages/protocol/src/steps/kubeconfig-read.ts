@@ -3,7 +3,7 @@ import { RequestIdSchema } from '../ids.ts'
 import { say } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
-/** Reads the admin kubeconfig, rewrites its address and seals it to the key that the order names. */
+/** Reads the admin kubeconfig, rewrites its server address, and encrypts it to the key given in the order. */
 export const kubeconfigRead = defineStep({
   kind: 'kubeconfig.read',
   summary:

@@ -8,7 +8,7 @@ import { textDigest } from '../text/text-digest.ts'
 
 const EMPTY = textDigest(EMPTY_MANIFEST)
 
-/** Makes some of Drover's manifests on a server what they are to be; others stay as they are. */
+/** Writes or removes the listed Drover manifests on a server, leaving all others unchanged. */
 export const manifestsSet = defineStep({
   kind: 'manifests.set',
   summary:

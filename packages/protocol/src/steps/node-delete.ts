@@ -3,7 +3,7 @@ import { ClusterNameSchema, HostIdSchema, NameSchema } from '../ids.ts'
 import { say } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
-/** Deletes the Node of another host, on a server that is up, once no k3s runs there any more. */
+/** Deletes the Node of a host that no longer runs k3s. The step runs on a working server. */
 export const nodeDelete = defineStep({
   kind: 'node.delete',
   summary:

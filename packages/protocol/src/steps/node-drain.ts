@@ -4,8 +4,8 @@ import { say } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
 /**
- * Empties a Node, on a server that is up: before its host leaves the cluster, or while k3s is upgraded there;
- * then `node.uncordon` follows.
+ * Drains a Node before its host leaves the cluster or is upgraded. The step runs on a working server, and
+ * `node.uncordon` follows after an upgrade.
  */
 export const nodeDrain = defineStep({
   kind: 'node.drain',

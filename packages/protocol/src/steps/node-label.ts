@@ -5,8 +5,8 @@ import { say } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
 /**
- * Gives a Node the labels and taints of the spec, on a server that is up, and takes back those it gave
- * before.
+ * Applies the spec's labels and taints to a Node, and removes those from earlier specs. The step runs on a
+ * working server.
  */
 export const nodeLabel = defineStep({
   kind: 'node.label',

@@ -3,7 +3,7 @@ import { ClusterNameSchema, HostIdSchema, NameSchema } from '../ids.ts'
 import { say } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
-/** Has a Node accept pods again that Drover has drained; one that somebody else has cordoned stays so. */
+/** Uncordons a Node that Drover drained. A Node that was cordoned by anything else stays cordoned. */
 export const nodeUncordon = defineStep({
   kind: 'node.uncordon',
   summary:

@@ -3,7 +3,7 @@ import { PACKAGE_SETS, PackageSetSchema, packagesMark } from '../k3s/packages.ts
 import { say } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
-/** Gives a host what an add-on needs of its distribution. */
+/** Installs the OS packages that an add-on needs. */
 export const packagesInstall = defineStep({
   kind: 'packages.install',
   summary:

@@ -4,8 +4,8 @@ import { say } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
 /**
- * Makes a default route on a link of its own where the host has none, and keeps it over reboots; touches no
- * route of anybody else.
+ * Adds a persistent default route on a dedicated link if the host has none. Existing routes are never
+ * changed.
  */
 export const routeKeep = defineStep({
   kind: 'route.keep',

@@ -5,7 +5,7 @@ import { say } from '../say/render.ts'
 import { ScheduleSchema, schedulesText } from '../schedule/schedule.ts'
 import { defineStep } from '../step.ts'
 
-/** Gives the host its schedules, all of them at once; it keeps them while the coordinator is away. */
+/** Replaces all of a host's schedules. The host keeps running them while the coordinator is unreachable. */
 export const scheduleSet = defineStep({
   kind: 'schedule.set',
   summary:

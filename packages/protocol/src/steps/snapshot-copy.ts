@@ -4,7 +4,7 @@ import { say } from '../say/render.ts'
 import { SnapshotSchema } from '../snapshot.ts'
 import { defineStep } from '../step.ts'
 
-/** Brings a copy of a snapshot to the coordinator. */
+/** Uploads a snapshot to the coordinator as a backup. */
 export const snapshotCopy = defineStep({
   kind: 'snapshot.copy',
   summary:

@@ -5,7 +5,7 @@ import { say } from '../say/render.ts'
 import { SnapshotNameSchema } from '../snapshot.ts'
 import { defineStep } from '../step.ts'
 
-/** Deletes one snapshot, never the last good one. */
+/** Deletes one snapshot, unless it is the last restorable one. */
 export const snapshotDelete = defineStep({
   kind: 'snapshot.delete',
   summary: 'Deletes a snapshot of a cluster from the host; never the last good one.',

@@ -5,7 +5,7 @@ import { say } from '../say/render.ts'
 import { SnapshotSchema } from '../snapshot.ts'
 import { defineStep } from '../step.ts'
 
-/** Brings a snapshot back from the copy on the coordinator. */
+/** Downloads a snapshot from its backup on the coordinator. */
 export const snapshotFetch = defineStep({
   kind: 'snapshot.fetch',
   summary:

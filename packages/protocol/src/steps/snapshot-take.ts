@@ -6,7 +6,7 @@ import { say } from '../say/render.ts'
 import { SnapshotNameSchema, SnapshotSchema } from '../snapshot.ts'
 import { defineStep } from '../step.ts'
 
-/** Takes a whole, checked copy of a running server's datastore and keeps it on the host. */
+/** Takes a complete, verified snapshot of a running server's datastore and stores it on the host. */
 export const snapshotTake = defineStep({
   kind: 'snapshot.take',
   summary:

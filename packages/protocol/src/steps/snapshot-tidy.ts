@@ -4,7 +4,10 @@ import { DROVER, K3S } from '../k3s/paths.ts'
 import { say } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
-/** Removes what Drover itself kept before and after a change, where it is old and newer ones are there. */
+/**
+ * Deletes the snapshots and rollback copies that Drover made around changes, once they are old and newer ones
+ * exist.
+ */
 export const snapshotTidy = defineStep({
   kind: 'snapshot.tidy',
   summary:

@@ -2,12 +2,14 @@ import { Capability } from '../capability.ts'
 import type { Json } from '../json.ts'
 import type { StepKind } from './index.ts'
 
-/** What a step needs of the Drover agent that runs it. Agents refuse unknown steps and parameters. */
+/**
+ * The capability level that a Drover agent needs to run a step. Agents reject unknown steps and parameters.
+ */
 export type StepCapability = {
   readonly min: number
-  /** Later parameters, by dotted path, that the step can't do without when they are set. */
+  /** Parameters added after the step, by dotted path. If one is set, the agent must support it. */
   readonly required?: Readonly<Record<string, number>>
-  /** Later top-level parameters that are left out of the order for an older agent. */
+  /** Top-level parameters added after the step, which are omitted from orders for older agents. */
   readonly optional?: Readonly<Record<string, number>>
 }
 
@@ -17,7 +19,7 @@ const BASE: StepCapability = { min: Capability.base }
 export const STEP_CAPABILITIES: Readonly<Record<StepKind, StepCapability>> = {
   'binary.install': BASE,
   'sysctl.set': BASE,
-  // Every plan sets `running`, so agents that misread the settings of k3s adopt nothing.
+  // Every plan sets `running`, which stops older agents that misread k3s settings from adopting anything.
   'k3s.adopt': { min: Capability.adoption, required: { running: Capability.exactAdoption } },
   'k3s.repair-settings': { min: Capability.exactAdoption },
   'k3s.config': { ...BASE, optional: { held: Capability.rotation, ca: Capability.caPinning } },

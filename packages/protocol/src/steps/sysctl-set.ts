@@ -10,7 +10,7 @@ import { DROVER } from '../k3s/paths.ts'
 import { say } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
-/** Sets the kernel values that the kubelet wants, now and at every boot. */
+/** Sets the sysctls that the kubelet requires, now and at every boot. */
 export const sysctlSet = defineStep({
   kind: 'sysctl.set',
   summary:

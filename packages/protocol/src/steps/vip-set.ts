@@ -6,7 +6,7 @@ import { BARE_FACTS } from '../facts/index.ts'
 import { say } from '../say/render.ts'
 import { defineStep } from '../step.ts'
 
-/** Gives a server its part in keeping the address that all servers share, or ends that. */
+/** Configures or removes the virtual IP service on a server. */
 export const vipSet = defineStep({
   kind: 'vip.set',
   summary: `Has keepalived, in a service of Drover's own (${VIP.unit}), keep the shared address on one of the servers whose API answers; without an address it removes that service, and the address from the interface.`,

@@ -1,8 +1,8 @@
 const SPACES = /[\u00A0\u1680\u2000-\u200A\u2028\u2029\u202F\u205F\u3000]/g
-/** Nothing on the screen shows these, and leaving them out changes the order of no letter. */
+/** Invisible characters that can be removed without affecting the display order of other characters. */
 const UNSEEN = /[\u0000\u00AD\u180E\u200B-\u200F\u2060-\u2064\uFEFF]/g
 
-/** One piece of a line that begins like a value: in straight quotes, or in those of a word processor. */
+/** Matches a quoted value, in straight or typographic quotes. */
 const QUOTED =
   /(?<![^\s[{,(])(?:"(?:[^"\\\n“”„]|\\.)*"|'[^'\n‘’‚]*'|["“”„‟«»]([^"“”„‟«»\n]*)["“”„‟«»]|['‘’‚‛]([^'‘’‚‛\n]*)['‘’‚‛])(?=$|[\s,:\]})])/gm
 
@@ -11,7 +11,7 @@ const straight = (piece: string, double?: string, single?: string): string => {
   return single === undefined ? piece : `'${single}'`
 }
 
-/** A tab for each level of indentation has one meaning; tabs among spaces have none. */
+/** Converts indentation tabs to spaces, unless the text mixes tabs and spaces, which is ambiguous. */
 const withoutTabs = (text: string): string =>
   /^ +\t*[^\s#]/m.test(text) || /^\t+ /m.test(text)
     ? text
@@ -24,14 +24,13 @@ const plainCharacters = (text: string): string =>
     .replaceAll(UNSEEN, '')
     .replaceAll(/(?<![ \t])[ \t]+$/gm, '')
 
-/** JSON as it was meant: no odd spaces, nothing that nobody sees, straight quotes. */
+/** Cleans up pasted JSON: normalises spaces, removes invisible characters and straightens quotes. */
 export const plainJson = (text: string): string => plainCharacters(text).replaceAll(/[“”„‟«»]/g, '"')
 
 /**
- * A text as it was meant, with what editors, chats and web pages put into it taken out again: odd spaces and
- * line ends, characters that nobody sees, curly quotes around a value, dashes within a word, dashes and
- * bullets for a list, the fence of a code block, tabs as indentation, an empty document at the end. Each line
- * stays the line that it was.
+ * Undoes what editors, chats and web pages do to pasted YAML: unusual spaces and line endings, invisible
+ * characters, curly quotes, typographic dashes and bullets, code fences, tab indentation and a trailing empty
+ * document. Line numbers are preserved.
  */
 export const plainText = (text: string): string =>
   withoutTabs(plainCharacters(text))

@@ -11,5 +11,4 @@ export const CLOSE = {
   internal: 4500,
 } as const
 
-/** One of the numbers of `CLOSE`. */
 export type CloseCode = (typeof CLOSE)[keyof typeof CLOSE]

@@ -1,6 +1,6 @@
 /**
- * Every string that a signature is made under, one per purpose: a signature made for one purpose never
- * verifies for another, because the domain and a zero byte come before the signed bytes.
+ * The domain separation string for each kind of signature. The domain and a zero byte precede the signed
+ * bytes, so a signature made for one purpose never verifies for another.
  */
 export const DOMAINS = {
   helloNode: 'drover1 hello node',
@@ -22,8 +22,9 @@ export const DOMAINS = {
   catalogue: 'drover1 catalogue',
 } as const
 
-/** One of the strings of `DOMAINS`. */
 export type Domain = (typeof DOMAINS)[keyof typeof DOMAINS]
 
-/** Prefixes of the two hashes of a handshake; they are hashed, never signed. */
+/**
+ * The prefixes of the handshake's transcript hash and session id hash. They are only hashed, never signed.
+ */
 export const HASH_PREFIXES = { transcript: 'drover1 transcript', session: 'drover1 session' } as const

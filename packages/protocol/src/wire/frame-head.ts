@@ -2,14 +2,13 @@ import * as z from 'zod'
 
 /** First four bytes of a frame, as text; the last character is the frame layout's version. */
 export const FRAME_MAGIC = 'DRV1'
-/** Kinds of frames by the number in byte 4. */
+/** The code of each frame kind, stored in byte 4. */
 export const FRAME_KINDS = { data: 1, ack: 2, bye: 3 } as const
-/** Name of a frame kind. */
 export type FrameKind = keyof typeof FRAME_KINDS
 
 /**
- * Where the parts of a frame are. Big endian throughout: magic 4, kind 1, flags 1 (zero), header length 2,
- * body length 4, sequence number 8, then header, body and a 64-byte Ed25519 signature.
+ * The byte offsets of a frame's fields, all big-endian: magic 4, kind 1, flags 1 (zero), header length 2,
+ * body length 4, sequence number 8, then the header, the body and a 64-byte Ed25519 signature.
  */
 export const FRAME_OFFSETS = {
   magic: 0,
@@ -22,22 +21,21 @@ export const FRAME_OFFSETS = {
 } as const
 /** Bytes of an Ed25519 signature. */
 export const SIGNATURE_LENGTH = 64
-/** Bytes of the smallest well-formed frame: a head and a signature. */
+/** The smallest well-formed frame has only the fixed fields and a signature. */
 export const FRAME_MIN = FRAME_OFFSETS.header + SIGNATURE_LENGTH
 
-/** JSON header of a frame: message type, its id, and the id of the message it answers. */
+/** A frame's JSON header: the message type, its id, and the id of the message that it replies to. */
 export const frameHeaderSchema = z.strictObject({
   t: z.string().regex(/^[a-z][a-z0-9.-]{0,63}$/),
   id: z.uuid(),
   re: z.uuid().optional(),
 })
-/** See `frameHeaderSchema`. */
 export type FrameHeader = z.infer<typeof frameHeaderSchema>
 
-/** Body of an ack frame: ids of messages that are safely stored by the side that sends it. */
+/** The body of an ack frame: the ids of messages that its sender has stored durably. */
 export const ackBodySchema = z.strictObject({ ids: z.array(z.uuid()).min(1).max(256) })
-/** Body of a bye frame: why the sender leaves, as a code. */
+/** The body of a bye frame: a code for why the sender is disconnecting. */
 export const byeBodySchema = z.strictObject({ code: z.string().regex(/^[a-z][a-z-]{0,63}$/) })
 
-/** Signature direction: agent to coordinator or back; it chooses the signing domain. */
+/** Agent to coordinator (`a2c`) or the reverse (`c2a`). The direction selects the signing domain. */
 export type Direction = 'a2c' | 'c2a'

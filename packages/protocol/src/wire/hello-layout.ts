@@ -1,14 +1,13 @@
 /** First four bytes of the handshake messages, as text; the last character is the layout's version. */
 export const HANDSHAKE_MAGIC = { challenge: 'DRC1', hello: 'DRH1', accept: 'DRA1', refuse: 'DRR1' } as const
 
-/** Modes of HELLO by the number in its sixth byte. */
+/** The code of each HELLO mode, stored in its sixth byte. */
 export const HELLO_MODES = { enrol: 1, resume: 2 } as const
-/** Name of a HELLO mode. */
 export type HelloMode = keyof typeof HELLO_MODES
 
 /**
- * Where the parts of HELLO are: keys at fixed offsets, so that signatures are checked before anything is
- * parsed. After the body: the node's signature (64) and, on enrolment, the token's (64).
+ * The byte offsets of HELLO's fields. Keys are at fixed offsets, so that signatures can be verified before
+ * any parsing. The body is followed by the host's 64-byte signature and, when enrolling, the token's.
  */
 export const HELLO_OFFSETS = {
   magic: 0,
@@ -25,5 +24,5 @@ export const HELLO_OFFSETS = {
 
 /** Bytes of a raw public key and of a nonce. */
 export const KEY_LENGTH = 32
-/** Characters of a token's id; ten zero bytes stand there on resume. */
+/** The length of a token id. When resuming, HELLO has ten zero bytes in its place. */
 export const TOKEN_ID_LENGTH = 10

@@ -1,4 +1,4 @@
-/** Sizes in bytes that hold on every connection, whatever the configuration says. */
+/** Hard size limits in bytes that apply to every connection, regardless of configuration. */
 export const WIRE_LIMITS = {
   message: 524_288,
   fragments: 8,
@@ -16,10 +16,10 @@ export const WIRE_LIMITS = {
 /** Largest body, in bytes, of a data message by its class. */
 export const BODY_LIMITS = { control: 65_536, inventory: 262_144, log: 32_768, plan: 262_144 } as const
 
-/** What a message counts as: its size limit and its rate bucket follow from it. */
+/** A message's class, which determines its size limit and rate-limit bucket. */
 export type MessageClass = keyof typeof BODY_LIMITS
 
-/** Times of a session in milliseconds; all are counted on a monotonic clock. */
+/** The timeouts and intervals of an agent session, all measured on a monotonic clock. */
 export const SESSION_TIMES = {
   connect: 10_000,
   challenge: 5_000,
@@ -35,9 +35,11 @@ export const SESSION_TIMES = {
 export const PROTOCOL_VERSION = 1
 /** Versions offered in CHALLENGE and HELLO, newest first. */
 export const PROTOCOL_VERSIONS: readonly number[] = [PROTOCOL_VERSION]
-/** WebSocket subprotocol that both sides insist on. */
+/** The WebSocket subprotocol that both sides require. */
 export const SUBPROTOCOL = 'drover1'
 /** Path of the agents' WebSocket on the coordinator. */
 export const AGENT_PATH = '/agent/v1'
-/** Path at which the coordinator proves that a certificate with another key is its own. */
+/**
+ * The path that serves the coordinator's succession records, which prove that a new certificate is its own.
+ */
 export const SUCCESSION_PATH = '/succession'

@@ -1,15 +1,18 @@
-/** Refill per second and the most that can be saved up. */
+/** A token bucket's refill rate and capacity. */
 export type Rate = { perSecond: number; burst: number }
 
 /** A token bucket; times are milliseconds of a monotonic clock. */
 export type TokenBucket = {
-  /** Takes `cost` if it is there; takes nothing and says false otherwise. */
+  /** Takes `cost` tokens if they are available. Otherwise takes nothing and returns false. */
   take: (now: number, cost?: number) => boolean
-  /** Puts one back, never beyond the burst: something was asked for and may come on top of the rate. */
+  /** Adds one token, up to the capacity, to allow for a requested message on top of the normal rate. */
   give: (now: number) => void
-  /** Whether the bucket is full again, so that forgetting it changes nothing. */
+  /** A full bucket can be discarded without changing behaviour. */
   isFull: (now: number) => boolean
-  /** Milliseconds until one is there, 0 where it is already, Infinity where nothing flows back. */
+  /**
+   * Returns the ms until a token is available: 0 if one is available now, and Infinity if the bucket never
+   * refills.
+   */
   wait: (now: number) => number
 }
 
