@@ -35,7 +35,7 @@ describe('an agent bundle', () => {
     )
   })
 
-  test('runs alone, with its version inside', async () => {
+  test('runs standalone and has its version embedded', async () => {
     const { stdout } = await run(process.execPath, [file], { cwd: folder })
     expect(JSON.parse(stdout)).toEqual(['function', true, 'function', { a: 1 }, '9.8.7', '9.8.7'])
   })
@@ -45,7 +45,7 @@ describe('an agent bundle', () => {
     expect(stdout).toContain('9.8.7')
   })
 
-  test('leaves out what its children run', async () => {
+  test("excludes the code that only the agent's child processes run", async () => {
     const [agent, children] = [join(folder, 'whole-agent.cjs'), join(folder, 'children.cjs')]
     await bundle({ program: 'agent', outFile: agent, version: '9.8.7' })
     await bundle({ program: 'children', outFile: children, version: '9.8.7' })
@@ -61,12 +61,12 @@ describe('an agent bundle', () => {
     )
   })
 
-  test('asks for no native add-on', () => {
+  test('does not require any native add-on', () => {
     expect(readFileSync(file, 'utf8')).not.toMatch(/require\(["'](bufferutil|utf-8-validate)["']\)/)
   })
 })
 
-test('a coordinator bundle opens SQLite by the binding that lies beside it', async () => {
+test('the coordinator bundle opens SQLite with a separately shipped native binding', async () => {
   const file = await made(
     'coordinator',
     `import 'reflect-metadata'
@@ -86,7 +86,7 @@ test('a coordinator bundle opens SQLite by the binding that lies beside it', asy
   expect(JSON.parse(stdout)).toEqual({ sqlite: { one: 1 }, x509: 'function' })
 })
 
-test('a coordinator bundle parses a large spec in the worker thread that it has inside', async () => {
+test('the coordinator bundle parses a large spec in its embedded worker thread', async () => {
   const file = await made(
     'coordinator',
     `import { createSpecThread } from './loop/spec-thread.ts'
@@ -96,13 +96,13 @@ test('a coordinator bundle parses a large spec in the worker thread that it has 
   expect((await run(process.execPath, [file], { cwd: folder })).stdout).toBe('this key is used twice\n')
 })
 
-test('a coordinator bundle has nothing that only a tool of the workspace brings along', async () => {
+test('the coordinator bundle excludes packages that only development tools install', async () => {
   const file = join(folder, 'whole-coordinator.mjs')
   await bundle({ program: 'coordinator', outFile: file, version: '9.8.7' })
   expect(readFileSync(file, 'utf8').includes('TEAMCITY_VERSION')).toBe(false) // a string from supports-color
 })
 
-test('a CLI bundle runs alone', async () => {
+test('the CLI bundle runs standalone', async () => {
   const file = await made(
     'cli',
     `import { Command } from 'commander'

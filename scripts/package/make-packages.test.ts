@@ -44,7 +44,7 @@ describe('packages for this machine', () => {
     execFileSync('tar', ['-xzf', packages.archives.get(arch) ?? '', '-C', folder])
   }, 180_000)
 
-  test('name each agent archive with its size and hash, and hold it', () => {
+  test('contains each agent archive and lists its size and hash', () => {
     const listed: unknown = JSON.parse(readFileSync(join(folder, top, 'assets/agent-bundles.json'), 'utf8'))
     expect(listed).toEqual(packages.agents)
     for (const { file, size, sha256 } of packages.agents) {
@@ -54,7 +54,7 @@ describe('packages for this machine', () => {
     }
   })
 
-  test('hold an agent and a coordinator that run on the Node they bring, and nothing else', () => {
+  test('contains an agent and a coordinator that run on the bundled Node, and no extra agent files', () => {
     const agent = join(folder, 'agent')
     execFileSync('mkdir', [agent])
     execFileSync('tar', ['-xzf', join(folder, top, 'assets', packages.agents[0]?.file ?? ''), '-C', agent])
@@ -79,7 +79,7 @@ describe('packages for this machine', () => {
 
 // The real arm64 binary runs under emulation, which proves nothing about real hardware.
 describe.skipIf(runnerFor('arm64') === undefined)('packages for arm64', () => {
-  test('hold an ELF file for AArch64 that starts under emulation', async () => {
+  test('contains an AArch64 ELF binary that starts under emulation', async () => {
     const said: string[] = []
     const { agents } = await made('arm64', said)
     expect(agents.map(({ arch, compression }) => `${arch} ${compression}`)).toEqual(['arm64 gz'])

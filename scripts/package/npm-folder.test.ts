@@ -23,19 +23,19 @@ const run = (command: string, args: readonly string[], env: Readonly<Record<stri
     stdio: ['ignore', 'pipe', 'pipe'],
   })
 
-describe('the manifest at the root', () => {
-  test('has nothing that npm cannot read or would have to fetch', () => {
+describe('the root package.json', () => {
+  test('declares no dependencies for npm to resolve or download', () => {
     for (const field of ['dependencies', 'devDependencies', 'optionalDependencies', 'peerDependencies'])
       expect(manifest).not.toHaveProperty(field)
   })
 
-  test('has no script that npm runs where a package is installed', () => {
+  test('has no install scripts', () => {
     for (const name of ['preinstall', 'install', 'postinstall'])
       expect(manifest.scripts).not.toHaveProperty(name)
   })
 })
 
-describe('what npm packs', () => {
+describe('the npm package', () => {
   const bin = join(folder, 'prefix/bin')
   beforeAll(async () => {
     const repository = join(folder, 'repository')
@@ -61,7 +61,7 @@ describe('what npm packs', () => {
     ])
   }, 180_000)
 
-  test('is installed without a network and runs on the Node that it brings', () => {
+  test('installs offline and runs on its bundled Node', () => {
     const env = { PATH: '/usr/bin:/bin' }
     expect(run(join(bin, 'drover'), ['--version'], env)).toBe(`${manifest.version}\n`)
     expect(run(join(bin, 'drover-coordinator'), ['--version'], env)).toBe(`${manifest.version}\n`)
@@ -70,7 +70,7 @@ describe('what npm packs', () => {
   })
 
   test.each(['install', 'serve', 'init', 'recover', 'backup', 'promote'])(
-    'tells about `drover-coordinator %s` when it is asked for help, and does nothing',
+    '`drover-coordinator %s --help` prints help and changes nothing',
     (command) => {
       const home = join(folder, 'untouched')
       expect(run(join(bin, 'drover-coordinator'), [command, '--help'], { DROVER_HOME: home })).toContain(
@@ -81,14 +81,14 @@ describe('what npm packs', () => {
     },
   )
 
-  test('has SQLite for the coordinator', () => {
+  test('includes SQLite for the coordinator', () => {
     const made = run(join(bin, 'drover-coordinator'), ['init', '--advertise', 'https://10.0.0.11:8443'], {
       DROVER_HOME: join(folder, 'home'),
     })
     expect(JSON.parse(made)).toMatchObject({ url: 'https://10.0.0.11:8443' })
   })
 
-  test('says what is missing where npm ran no scripts', () => {
+  test('explains the fix when it was installed with --ignore-scripts', () => {
     rmSync(join(folder, 'prefix/lib/node_modules/drover/dist'), { recursive: true })
     expect(() => run(join(bin, 'drover'), ['--version'])).toThrow('--ignore-scripts=false')
   })

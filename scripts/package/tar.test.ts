@@ -11,7 +11,7 @@ afterAll(() => rmSync(folder, { recursive: true }))
 
 const entry = (path: string, mode: number, text: string) => ({ path, mode, content: Buffer.from(text) })
 
-test('tar reads what was written, with modes and whole contents', () => {
+test('writes an archive that tar extracts with the right modes and contents', () => {
   const pieces = [
     entry('top/', 0o755, ''),
     entry('top/run', 0o755, 'x'.repeat(513)),
@@ -27,7 +27,7 @@ test('tar reads what was written, with modes and whole contents', () => {
   expect(statSync(join(folder, 'top/read')).mode & 0o777).toBe(0o640)
 })
 
-test('refuses a name that the format has no room for', () => {
+test('rejects a path longer than 100 bytes', () => {
   expect(() => tarEntry(entry('x'.repeat(101), 0o644, ''))).toThrow('100 bytes')
 })
 
@@ -37,7 +37,7 @@ test.each([
   ['gzip-9', '-z'],
   ['xz', '-J'],
   ['xz-x86', '-J'],
-] as const)('pieces packed apart with %s are one archive to tar', async (packing, flag) => {
+] as const)('tar reads entries compressed separately with %s as one archive', async (packing, flag) => {
   const entries = ['one', 'two', 'three'].map((path) => ({
     ...entry(path, 0o644, path.repeat(1000)),
     packing,
@@ -50,7 +50,7 @@ test.each([
   )
 })
 
-test('a large piece is packed once and then taken from the cache', async () => {
+test('compresses a large entry once and then reuses it from the cache', async () => {
   const large = [{ path: 'large', mode: 0o644, content: Buffer.alloc(8_000_001), packing: 'gzip-1' as const }]
   const cache = join(folder, 'large-cache')
   const first = await archive(large, cache)

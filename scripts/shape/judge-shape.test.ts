@@ -24,12 +24,12 @@ describe('quantile', () => {
     [[7], 0.9, 7],
     [[4, 1, 3, 2], 0.5, 2],
     [[1, 2, 3, 4, 5, 6, 7, 8, 9, 10], 0.9, 9],
-  ])('of %j at %d is %d', (values, share, expected) => {
+  ])('the quantile of %j at %d is %d', (values, share, expected) => {
     expect(quantile(values, share)).toBe(expected)
   })
 })
 
-describe('judgeShape', () => {
+describe('checkShapeBudgets', () => {
   test('passes a file within its budgets', () => {
     expect(over(file('a.ts'))).toEqual([])
   })
@@ -61,11 +61,11 @@ describe('judgeShape', () => {
       { exports: [{ name: 'x', line: 1, commented: false }] },
       ['exported symbols with a comment, %'],
     ],
-  ])('refuses %s', (_, shape, expected) => {
+  ])('reports an exceeded budget for %s', (_, shape, expected) => {
     expect(over(file('a.ts', shape))).toEqual(expected)
   })
 
-  test('refuses a scenario over the cap, naming it', () => {
+  test('reports a scenario over the line cap by name', () => {
     const verdict = judgeShape({
       sources: [],
       support: [],

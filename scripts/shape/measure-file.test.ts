@@ -29,7 +29,7 @@ describe('measureFile', () => {
     expect(shape.localImports).toEqual(['./a.ts'])
   })
 
-  test('tells exports with a doc comment from those without', () => {
+  test('distinguishes exports with and without a doc comment', () => {
     expect(shape.exports.map((each) => [each.name, each.commented])).toEqual([
       ['said', true],
       ['unsaid', false],
@@ -42,7 +42,7 @@ describe('measureFile', () => {
     expect(shape.options).toEqual([{ name: 'CallOptions', line: 11, fields: 2 }])
   })
 
-  test('names every construct that is not used here, with its line', () => {
+  test('reports every banned construct with its line', () => {
     expect(shape.banned.map((each) => `${String(each.line)} ${each.what}`).sort()).toEqual([
       '12 enum',
       '13 export *',
@@ -52,7 +52,7 @@ describe('measureFile', () => {
     ])
   })
 
-  test('refuses a file that is no TypeScript', () => {
+  test('throws for a file that is not valid TypeScript', () => {
     expect(() => measureFile('x.ts', 'const = 4')).toThrow('x.ts')
   })
 })

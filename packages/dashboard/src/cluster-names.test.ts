@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { clusterNameIn, nameConflict, unusedName } from './cluster-names.ts'
 
-it('suggests the first name that no cluster has', () => {
+it('suggests the first unused cluster name', () => {
   expect([[], ['home'], ['home', 'home-2', 'home-4']].map(unusedName)).toEqual(['home', 'home-2', 'home-3'])
 })
 

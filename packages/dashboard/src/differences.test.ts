@@ -2,7 +2,7 @@ import { liveHost, NOON } from '@drover/test/kit/builders/live.ts'
 import { expect, it } from 'vitest'
 import { differences } from './differences.ts'
 
-it('takes the most frequent as usual, and names the rest, the most serious first', () => {
+it('treats the most common values as usual and lists the outliers, most serious first', () => {
   const patches = [
     {},
     {},

@@ -2,7 +2,7 @@ import { RUN } from '@drover/test/kit/cli/fixtures.ts'
 import { expect, it } from 'vitest'
 import { lanes } from './lanes.ts'
 
-it('keeps the hosts that are at work where there are too many, and lets their steps run up to now', () => {
+it('keeps busy hosts when there are too many lanes, and extends running steps to the current time', () => {
   const orders = Array.from({ length: 30 }, (_, at) =>
     RUN.orders.slice(0, 1).map((order) => ({
       ...order,

@@ -20,4 +20,4 @@ it.each([
   ['2001:db8::1', '53/udp', /^true,Port 53\/udp is open to anyone/],
   ['192.0.2', '53', /^null$/],
   ['192.0.2.1', '65536', /^null$/],
-])('%s to %s', (from, port, words) => expect(String(reach(RULES, from, port))).toMatch(words))
+])('explains whether %s can reach port %s', (from, port, words) => expect(String(reach(RULES, from, port))).toMatch(words))

@@ -8,12 +8,12 @@ it.each([
   ['/h/node-1', 'host  node-1'],
   ['/c/home/plan/../../x', 'unknown  '],
   ['/h/<b>', 'unknown  '],
-])('reads %s', (url, read) => {
+])('maps %s to its screen and parameters', (url, read) => {
   const { screen, cluster, name } = routeOf(url)
   expect(`${screen} ${cluster} ${name}`).toBe(read)
 })
 
-it('changes one part of a query', () => {
+it('sets or removes one query parameter', () => {
   expect([withQuery('/log?cluster=a', 'by', 'both'), withQuery('/c/a?if=b', 'if', null)]).toEqual([
     '/log?cluster=a&by=both',
     '/c/a',

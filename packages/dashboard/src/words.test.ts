@@ -5,7 +5,7 @@ import { moment, nearest, statusOf } from './words.ts'
 
 const NOW = new Date(2026, 11, 14, 7, 12).getTime()
 
-it('writes the day and the year only where they differ', () => {
+it("shows the day and year only when they differ from today's", () => {
   const times = [new Date(2026, 11, 14, 0, 4), new Date(2026, 11, 2, 14, 2), new Date(2025, 11, 14, 7, 0)]
   expect(times.map((at) => moment(at.getTime(), NOW))).toEqual([
     '00:04',
@@ -20,13 +20,13 @@ it.each([
   [{ node: 'notReady', reached: true }, "silent; its Node isn't Ready"],
   [{ node: 'ready', reached: false }, "silent; the other servers can't reach it"],
   [{ node: null, reached: null }, 'silent; k3s state unknown'],
-] as const)('tells silent from down: %j', (others, words) => {
+] as const)('distinguishes an unreachable host from a host that is down: %j', (others, words) => {
   expect(statusOf(liveHost('a', { others, silentSince: NOW - 60_000 }), [], NOW)[1]).toBe(
     `${words}; last seen 07:11:00`,
   )
 })
 
-it('gives a wait its age, its end and its limit', () => {
+it("shows a wait's duration, end condition and time limit", () => {
   const wait = {
     key: '',
     reason: say('wait.node'),
@@ -41,4 +41,4 @@ it('gives a wait its age, its end and its limit', () => {
   )
 })
 
-it('finds the nearest name', () => expect(nearest('node-9', ['spare-9', 'node-3', 'n'])).toBe('node-3'))
+it('suggests the closest name for a typo', () => expect(nearest('node-9', ['spare-9', 'node-3', 'n'])).toBe('node-3'))

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { API_ROLES, mayGive } from './roles.ts'
 
-it('gives no role that may do more than its own', () => {
+it('does not let a role grant a more privileged role', () => {
   expect(
     Object.fromEntries(API_ROLES.map((role) => [role, API_ROLES.filter((other) => mayGive(role, other))])),
   ).toEqual({

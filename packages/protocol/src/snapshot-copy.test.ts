@@ -12,7 +12,7 @@ import {
 const HEAD = 300
 const FULL = COPY_FRAME + COPY_TAG
 
-it('frames lie behind the head without a gap and end where the copy ends', () => {
+it('lays out frames contiguously from the header to the end of the backup', () => {
   for (const bytes of [0, 1, COPY_FRAME, COPY_FRAME + 1, 5 * COPY_FRAME]) {
     const layout = copyLayout(HEAD, bytes)
     const frames = Array.from({ length: layout.frames }, (_, index) => copyFrame(layout, index))
@@ -27,18 +27,18 @@ it('frames lie behind the head without a gap and end where the copy ends', () =>
   }
 })
 
-it('a place is held by the frame that it lies in', () => {
+it('maps a byte offset to the frame that contains it', () => {
   const layout = copyLayout(HEAD, 2 * COPY_FRAME + 5)
   const places = [0, HEAD, HEAD + FULL - 1, HEAD + FULL, HEAD + 2 * FULL, layout.total - 1, layout.total]
   expect(places.map((place) => frameHolding(layout, place))).toEqual([0, 0, 0, 1, 2, 2, 2])
 })
 
-it('there is no frame outside', () => {
+it('throws for a frame index that is out of range', () => {
   const layout = copyLayout(HEAD, 10)
   for (const index of [-1, 1, 0.5]) expect(() => copyFrame(layout, index)).toThrow(RangeError)
 })
 
-it('a range is read only where it goes to the end', () => {
+it('accepts a Content-Range only if it extends to the end of the file', () => {
   expect(readCopyRange(copyRange(5, 10))).toEqual({ from: 5, total: 10 })
   for (const text of [
     '',

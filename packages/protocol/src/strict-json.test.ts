@@ -58,16 +58,16 @@ const TABLE: readonly (readonly [name: string, text: string, reason: StrictJsonR
 ]
 
 describe('strict JSON', () => {
-  it.each(TABLE)('%s', (_name, text, reason) => {
+  it.each(TABLE)('gives the expected parse result for %s', (_name, text, reason) => {
     expect(reasonOf(text)).toBe(reason)
   })
 
-  it('never changes a prototype', () => {
+  it('does not allow prototype pollution', () => {
     parseStrictJson('{"__proto__":{"polluted":1}}')
     expect(({} as { polluted?: number }).polluted).toBeUndefined()
   })
 
-  it('reads what JSON.parse reads, and nothing that JSON.parse refuses', () => {
+  it('agrees with JSON.parse on randomly mutated input', () => {
     const next = seeded(7)
     const texts = Array.from({ length: 20_000 }, () => mutate(JSON.stringify(randomValue(next, 3)), next))
     const read = texts.map((text) => ({ text, result: parseStrictJson(text) }))

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { opensOf } from './port-names.ts'
 
-it('opens a number or range by the protocol that is asked for, a name by its own', () => {
+it("uses the requested protocol for a port or range, and the group's own protocols for a named group", () => {
   expect(opensOf(8_080, 'udp')).toEqual([{ proto: 'udp', ports: [8_080] }])
   expect(opensOf('8000-8100', 'tcp')).toEqual([{ proto: 'tcp', ports: ['8000-8100'] }])
   expect(opensOf('telegraf', 'tcp')).toEqual([

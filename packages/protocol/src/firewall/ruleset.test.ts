@@ -17,7 +17,7 @@ const RULES: Ruleset = {
   overlay: ['10.43.0.0/16', '10.42.0.0/16'],
 }
 
-test('the same rules are the same digest, however they are written', () => {
+test('gives equivalent rules the same digest, however they are written', () => {
   const other: Ruleset = { ...canonicalRuleset(RULES), nodes: [], guarded: ['eth0', 'eth1', 'eth0'] }
   expect(rulesDigest(other)).toBe(rulesDigest(RULES))
   expect(canonicalRuleset(RULES)).toEqual({
@@ -34,7 +34,7 @@ test('the same rules are the same digest, however they are written', () => {
   })
 })
 
-test('members have a digest of their own', () => {
+test('hashes member addresses separately from the rules', () => {
   expect(rulesDigest(canonicalRuleset({ ...RULES, nodes: [] }))).toBe(rulesDigest(RULES))
   expect(membersDigest({ ...RULES, nodes: ['10.0.0.11'] })).not.toBe(membersDigest(RULES))
   expect(membersDigest({ nodes: [...RULES.nodes].toReversed(), servers: RULES.servers })).toBe(
@@ -45,18 +45,18 @@ test('members have a digest of their own', () => {
   )
 })
 
-test('what nobody could be let in by is no rule', () => {
+test('drops admin rules when there are no admin networks', () => {
   const without: Ruleset = { ...RULES, admins: [] }
   expect(canonicalRuleset(without).admit.map(({ from }) => from)).toEqual(['anyone', 'nodes'])
 })
 
-test.each(['22-21', '0-5', '1-70000', 'a-b', '5'])('%s is no range of ports', (ports) => {
+test.each(['22-21', '0-5', '1-70000', 'a-b', '5'])('rejects %s as a port range', (ports) => {
   expect(
     RulesetSchema.safeParse({ ...RULES, admit: [{ from: 'anyone', proto: 'tcp', ports: [ports] }] }).success,
   ).toBe(false)
 })
 
-test('admits says on paper what the rules let in', () => {
+test('rulesetAllows matches connections by source, port and protocol', () => {
   const may = (from: string, port: number, proto: 'tcp' | 'udp' = 'tcp'): boolean =>
     admits(RULES, { from, proto, port })
   expect([

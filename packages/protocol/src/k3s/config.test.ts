@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
 import { K3sConfigSchema, renderConfig, restartText, startText } from './config.ts'
 
-it('a key may be one letter, as that of the log level is', () => {
+it('accepts a one-letter config key, such as `v` for the log level', () => {
   expect(K3sConfigSchema.safeParse({ v: 2 }).success).toBe(true)
   expect(K3sConfigSchema.safeParse({ '-v': 2 }).success).toBe(false)
 })
 
-it('labels, taints and the way to the cluster take no restart', () => {
+it('does not require a restart for changes to labels, taints or the server URL', () => {
   const marks = { 'node-label': ['tier=web', 'disk=ssd'], 'node-taint': ['own=:NoSchedule'] }
   const text = renderConfig({ debug: true, server: 'https://10.0.0.11:6443', ...marks, v: 2 })
   expect(restartText(text)).toBe(renderConfig({ debug: true, v: 2 }))

@@ -15,8 +15,8 @@ const fresh = {
   later: {},
 } as const
 
-describe('kernel values', () => {
-  it('are those of the table and whole numbers', () => {
+describe('sysctl values', () => {
+  it('accepts only known sysctls with integer values', () => {
     expect(SysctlValuesSchema.safeParse({ 'kernel.panic': -1 }).success).toBe(true)
     for (const wrong of [
       { 'kernel.core_pattern': 1 },
@@ -34,22 +34,22 @@ describe('kernel values', () => {
     ).toBe(true)
   })
 
-  it('come in one order, whatever the order of the record', () => {
+  it('lists sysctls in a fixed order, regardless of key order', () => {
     expect(sysctlEntries({ 'kernel.panic': 10, 'vm.panic_on_oom': 0 })).toEqual([
       ['vm.panic_on_oom', 0],
       ['kernel.panic', 10],
     ])
   })
 
-  it('differ where the host has another value or none', () => {
+  it('reports sysctls that are missing or have a different value', () => {
     expect(
       sysctlsUnlike({ 'vm.panic_on_oom': 0, 'kernel.panic': 10, 'kernel.panic_on_oops': 0 }, fresh.now),
     ).toEqual(['vm.panic_on_oom', 'kernel.panic'])
   })
 })
 
-describe('what was there before', () => {
-  it('is noted once, before the first change of each', () => {
+describe('original sysctl values', () => {
+  it('records each original value once, before its first change', () => {
     const before = sysctlsBefore(fresh, { 'kernel.panic': 10 })
     expect(before).toEqual({ 'kernel.panic': 1 })
     const set = {
@@ -63,7 +63,7 @@ describe('what was there before', () => {
     ).toEqual({ 'kernel.panic': 1, 'kernel.panic_on_oops': 0 })
   })
 
-  it('is put back where the value is still that of the file', () => {
+  it("restores a value only if it still matches Drover's sysctl file", () => {
     const before = { 'kernel.panic': 1, 'kernel.panic_on_oops': 0 }
     const kept = { 'kernel.panic': 10, 'kernel.panic_on_oops': 1 }
     expect(

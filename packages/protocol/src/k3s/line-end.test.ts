@@ -8,8 +8,8 @@ it.each([
   ['v1.34.2+k3s1', '2026-10-28'],
   ['v1.36.2+k3s1', '2027-06-28'],
   ['v1.37.0+k3s1', '2027-10-28'],
-])('%s ends on %s', (version, day) =>
+])('%s reaches end of life on %s', (version, day) =>
   expect(new Date(lineEnd(version) ?? 0).toISOString().slice(0, 10)).toBe(day),
 )
 
-it('nothing is known of older ones', () => expect(lineEnd('v1.29.3+k3s1')).toBeNull())
+it('returns no end-of-life date for versions before 1.30', () => expect(lineEnd('v1.29.3+k3s1')).toBeNull())

@@ -3,7 +3,7 @@ import { EMPTY_MANIFEST, manifestNameOf, manifestPath, readManifest, writeManife
 
 const WATCH = { charts: ['kube-system/metallb'], pods: ['metallb-system/'] }
 
-it('says in its first line what is to be looked at, and notices any change', () => {
+it("stores the watch list in the manifest's first line and detects any edit", () => {
   const text = writeManifest(WATCH, 'kind: Namespace\n')
   expect(readManifest(text)).toEqual(WATCH)
   expect(text).toMatch(/^# [^\n]*\n# [^\n]*\nkind: Namespace\n$/)
@@ -16,12 +16,12 @@ it('says in its first line what is to be looked at, and notices any change', () 
   expect(changed.map(readManifest)).toEqual([null, null, null, null])
 })
 
-it('is empty to k3s where nothing is left', () => {
+it('EMPTY_MANIFEST contains only comments', () => {
   expect(EMPTY_MANIFEST.split('\n').every((line) => line === '' || line.startsWith('#'))).toBe(true)
   expect(readManifest(EMPTY_MANIFEST)).toEqual({ charts: [], pods: [] })
 })
 
-it('knows its files by their name', () => {
+it("recognises Drover's manifest files by name", () => {
   expect(manifestPath('apps')).toBe('/var/lib/rancher/k3s/server/manifests/drover-apps.yaml')
   expect(
     ['drover-apps.yaml', 'apps.yaml', 'drover-apps.yaml.skip', 'drover-a.b.yaml'].map(manifestNameOf),

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { releaseFile, releaseUrl } from './releases.ts'
 
-it('a release is addressed with the plus of its tag encoded', () => {
+it('percent-encodes the plus sign of the release tag in download URLs', () => {
   expect(releaseUrl('https://example/d/', 'v1.36.2+k3s1', releaseFile('amd64'))).toBe(
     'https://example/d/v1.36.2%2Bk3s1/k3s',
   )

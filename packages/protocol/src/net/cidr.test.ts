@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { holds, overlaps, parseAddress, parseCidr } from './cidr.ts'
 
-describe('addresses', () => {
+describe('parseAddress', () => {
   it.each([
     ['10.0.0.1', 0x0a00_0001n],
     ['255.255.255.255', 0xffff_ffffn],
@@ -11,7 +11,7 @@ describe('addresses', () => {
     ['2001:db8::a:b', 0x2001_0db8_0000_0000_0000_0000_000a_000bn],
     ['::ffff:10.0.0.1', 0xffff_0a00_0001n],
     ['1:2:3:4:5:6:7:8', 0x0001_0002_0003_0004_0005_0006_0007_0008n],
-  ])('%s', (text, value) => expect(parseAddress(text)?.value).toBe(value))
+  ])('parses the address %s', (text, value) => expect(parseAddress(text)?.value).toBe(value))
 
   it.each([
     '',
@@ -26,10 +26,10 @@ describe('addresses', () => {
     '1:2:3:4:5:6:7::8:9',
     'g::',
     '::10.0.0.300',
-  ])('%s is none', (text) => expect(parseAddress(text)).toBeNull())
+  ])('rejects the invalid address %s', (text) => expect(parseAddress(text)).toBeNull())
 })
 
-describe('networks', () => {
+describe('CIDR parsing and matching', () => {
   it.each([
     '10.0.0.0',
     '10.0.0.0/',
@@ -39,11 +39,11 @@ describe('networks', () => {
     '10.0.0.0/8/8',
     'eth0',
     'x/8',
-  ])('%s is none', (text) => {
+  ])('rejects the invalid CIDR %s', (text) => {
     expect(parseCidr(text)).toBeNull()
   })
 
-  it('keeps host bits beside the base', () =>
+  it('keeps the host bits in `address` and clears them in `base`', () =>
     expect(parseCidr('10.0.0.7/24')).toMatchObject({ base: 0x0a00_0000n, address: 0x0a00_0007n }))
 
   it.each([
@@ -53,7 +53,7 @@ describe('networks', () => {
     ['fd00::/8', 'fd12::1', true],
     ['fd00::/8', '10.0.0.1', false],
     ['10.0.0.0/8', 'eth0', false],
-  ])('%s holds %s: %s', (text, ip, expected) => {
+  ])('%s contains %s: %s', (text, ip, expected) => {
     const cidr = parseCidr(text)
     expect(cidr === null ? null : holds(cidr, ip)).toBe(expected)
   })

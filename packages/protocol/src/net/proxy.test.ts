@@ -7,13 +7,13 @@ const BOTH = { http: 'http://plain.example:3128', https: 'http://proxy.example:3
 const wayTo = (url: string, except = ''): string =>
   proxyFor(new URL(url), { ...BOTH, except })?.host ?? 'direct'
 
-describe('proxiesIn', () => {
-  it('takes small letters first, and ALL_PROXY where there is no other', () => {
+describe('proxySettingsFromEnv', () => {
+  it('prefers lower-case proxy variables and falls back to ALL_PROXY', () => {
     const typed = { HTTPS_PROXY: 'http://a', https_proxy: 'http://b', ALL_PROXY: 'http://c', no_proxy: 'x' }
     expect(proxiesIn(typed)).toEqual({ http: 'http://c', https: 'http://b', except: 'x' })
     expect(proxiesIn({})).toEqual({ http: '', https: '', except: '' })
   })
-  it('takes an empty one for none', () =>
+  it('treats an empty proxy variable as no proxy', () =>
     expect(proxiesIn({ https_proxy: '', HTTPS_PROXY: 'http://a' }).https).toBe(''))
 })
 
@@ -26,18 +26,18 @@ describe('parseProxy', () => {
     ['http://[2001:db8::1]:3128', 'http://[2001:db8::1]:3128', null],
     ['http://anna:pa%40ss@proxy.example:3128', 'http://proxy.example:3128', 'anna:pa@ss'],
     ['http://anna:50%@proxy.example:3128', 'http://proxy.example:3128', 'anna:50%'],
-  ])('reads %s, and shows it without its login', (text, shown, login) => {
+  ])('parses %s and formats it without credentials', (text, shown, login) => {
     const proxy = parseProxy(text)
     expect(proxy && [shownProxy(proxy), proxy.login]).toEqual([shown, login])
   })
   it.each(['', 'socks5://proxy.example:1080', 'http://proxy.example:99999', 'http://a b', 'http://a/b'])(
-    'refuses %s',
+    'rejects the proxy URL %s',
     (text) => expect(parseProxy(text)).toBeNull(),
   )
 })
 
 describe('proxyFor', () => {
-  it('goes by the protocol', () =>
+  it("chooses the proxy by the URL's protocol", () =>
     expect([wayTo('https://k3s.example/a'), wayTo('http://k3s.example/a')]).toEqual([
       'proxy.example',
       'plain.example',
@@ -66,9 +66,9 @@ describe('proxyFor', () => {
     ['', 'https://127.0.0.1:8443', 'direct'],
     ['', 'https://[::1]:8443', 'direct'],
     ['', 'https://localhost:8443', 'direct'],
-  ])('with NO_PROXY=%s, %s: %s', (except, url, way) => expect(wayTo(url, except)).toBe(way))
+  ])('with NO_PROXY=%s, routes %s via %s', (except, url, way) => expect(wayTo(url, except)).toBe(way))
 
-  it('refuses another kind of proxy, and keeps its login to itself', () => {
+  it('rejects a SOCKS proxy without leaking its credentials in the error', () => {
     const socks = { ...BOTH, https: 'socks5://anna:secret@proxy.example', except: '' }
     expect(() => proxyFor(new URL('https://k3s.example'), socks)).toThrow(/^HTTPS_PROXY must be .*3128$/)
   })

@@ -17,7 +17,7 @@ it('writes the RFC 4648 examples, lower-case and without padding', () => {
   }
 })
 
-it('gives back every byte array, and each has only one text', () => {
+it('round-trips every byte array, with exactly one encoding for each', () => {
   for (let length = 0; length < 40; length += 1) {
     const bytes = new Uint8Array(length).map((_, at) => (at * 151 + length * 7) & 255)
     const text = toBase32(bytes)
@@ -31,7 +31,7 @@ it('gives back every byte array, and each has only one text', () => {
 })
 
 it.each(['MY', 'my======', 'm', 'mzx', 'mz1q', 'mz0q', 'mz8q', 'mz q', 'mzxr', 'mé'])(
-  'refuses %s',
+  'rejects the invalid base32 text %s',
   (text) => {
     expect(fromBase32(text)).toBeNull()
   },

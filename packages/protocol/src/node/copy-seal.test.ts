@@ -38,9 +38,9 @@ const opened = (copy: Uint8Array, key = KEY): { ok: boolean; plain: Buffer } => 
   return { ok: true, plain: Buffer.concat(parts) }
 }
 
-describe('a sealed copy', () => {
+describe('an encrypted backup', () => {
   it.each([0, 1, COPY_FRAME - 1, COPY_FRAME, COPY_FRAME + 1, PLAIN.length])(
-    'of %i bytes opens to the same, and is as long as its layout says',
+    'round-trips %i bytes and has the length that its layout predicts',
     (length) => {
       const plain = PLAIN.subarray(0, length)
       const copy = sealed(plain)
@@ -50,7 +50,7 @@ describe('a sealed copy', () => {
     },
   )
 
-  it('begins with one line that says what it is of, and holds nothing else that can be read', () => {
+  it('starts with a one-line metadata header and contains no other plaintext', () => {
     const copy = sealed(PLAIN)
     expect(copy.subarray(0, copy.indexOf(10)).toString()).toMatch(
       /^drover-snapshot-1 \{.*"cluster":"home".*\}$/,
@@ -59,11 +59,11 @@ describe('a sealed copy', () => {
     expect(copy.includes(Buffer.from(PLAIN.subarray(0, 32)))).toBe(false)
   })
 
-  it('is the same when it is made again, so that a cut one goes on', () => {
+  it('encrypts deterministically, so that an interrupted upload can resume', () => {
     expect(sealed(PLAIN).equals(sealed(PLAIN))).toBe(true)
   })
 
-  it('of another snapshot shares no key with it: the same frame is sealed otherwise', () => {
+  it('uses a different key for each snapshot', () => {
     const other = { ...SNAPSHOT, name: 'other' }
     const frame = PLAIN.subarray(0, COPY_FRAME)
     expect(
@@ -72,7 +72,7 @@ describe('a sealed copy', () => {
   })
 })
 
-describe('a copy does not open', () => {
+describe('backup tamper detection', () => {
   const copy = sealed(PLAIN)
   const head = copyHead(SNAPSHOT).length
   const frame = COPY_FRAME + COPY_TAG
@@ -102,22 +102,22 @@ describe('a copy does not open', () => {
     ['whose head names another time', renamed('"at":1767225600000', '"at":1767225600001')],
     ['whose head is no head', Buffer.concat([Buffer.from('x'), copy.subarray(1)])],
     ['that is empty', Buffer.alloc(0)],
-  ])('%s', (_what, changed) => {
+  ])('rejects a backup %s', (_what, changed) => {
     expect(opened(changed).ok).toBe(false)
   })
 
-  it('under the key of another cluster', () => {
+  it("rejects a backup decrypted with another cluster's key", () => {
     expect(opened(copy, new Uint8Array(randomBytes(32))).ok).toBe(false)
   })
 
-  it('where a shorter file is said to be whole: the last frame says that it is the last', () => {
+  it('rejects a truncated backup whose header claims the shorter length', () => {
     const short = snapshotOf(PLAIN.subarray(0, 2 * COPY_FRAME))
     const cut = Buffer.concat([copyHead(short), part(0, 2)])
     expect(opened(cut).ok).toBe(false)
   })
 })
 
-it('a head that is too long, or that is cut, is none', () => {
+it('rejects a backup header that is too long or truncated', () => {
   expect(readCopyHead(copyHead(SNAPSHOT).subarray(0, -1))).toBeNull()
   expect(readCopyHead(Buffer.alloc(10_000, 'a'))).toBeNull()
   expect(readCopyHead(Buffer.from('drover-snapshot-1 {}\n'))).toBeNull()

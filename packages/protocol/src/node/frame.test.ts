@@ -37,8 +37,8 @@ const closeOf = (bytes: Uint8Array): number | 'ok' => {
   return result.ok ? 'ok' : result.close
 }
 
-describe('a frame', () => {
-  it('is read back as it was written', () => {
+describe('frame encoding', () => {
+  it('decodes an encoded frame to the same content', () => {
     expect(decodeFrame(frame(), expected, agent)).toEqual({ ok: true, frame: content })
   })
 
@@ -64,16 +64,16 @@ describe('a frame', () => {
     ['an id that is no UUID', signedRaw('{"t":"a","id":"1"}'), CLOSE.malformed],
     ['header and end of frame only', frame().subarray(0, 83), CLOSE.malformed],
     ['84 zero bytes', new Uint8Array(84), CLOSE.malformed],
-  ])('with %s is refused', (_name, bytes, close) => {
+  ])('rejects a frame with %s', (_name, bytes, close) => {
     expect(closeOf(bytes)).toBe(close)
   })
 
-  it.each([0n, 2n, 3n, 2n ** 64n - 1n])('with sequence number %i is refused', (seq) => {
+  it.each([0n, 2n, 3n, 2n ** 64n - 1n])('rejects a frame with sequence number %i', (seq) => {
     const bytes = signedRaw(`{"t":"a","id":"${id}"}`, (view) => view.setBigUint64(FRAME_OFFSETS.seq, seq))
     expect(closeOf(bytes)).toBe(CLOSE.badSignature)
   })
 
-  it('of another session, direction or key is refused', () => {
+  it('rejects a frame from another session, direction or key', () => {
     expect(decodeFrame(frame(), { ...expected, sessionId: new Uint8Array(32) }, agent)).toMatchObject({
       close: 4401,
     })
@@ -81,13 +81,13 @@ describe('a frame', () => {
     expect(decodeFrame(frame(), expected, coordinator)).toMatchObject({ close: 4401 })
   })
 
-  it('is not even looked into before its signature holds', () => {
+  it("verifies a frame's signature before parsing its header", () => {
     const bad = signedRaw('{"t":1,"t":2}')
     bad[bad.length - 1] = (bad[bad.length - 1] ?? 0) ^ 1
     expect(closeOf(bad)).toBe(CLOSE.badSignature)
   })
 
-  it('too long is not written', () => {
+  it('throws when encoding an oversized frame', () => {
     const long = { ...content, body: new Uint8Array(262_145) }
     expect(() => encodeFrame(long, expected, agent)).toThrow(RangeError)
     const wide = { ...content, header: { t: 'x'.repeat(1_100), id } }
@@ -95,13 +95,13 @@ describe('a frame', () => {
   })
 })
 
-describe('a channel', () => {
+describe('createFrameChannel', () => {
   const ends = () => ({
     host: createFrameChannel({ sends: 'a2c', sessionId, key: agent, peer: coordinator }),
     hub: createFrameChannel({ sends: 'c2a', sessionId, key: coordinator, peer: agent }),
   })
 
-  it('takes every frame once and in order, and refuses any other order', () => {
+  it('accepts each frame once and only in order', () => {
     const next = seeded(11)
     for (let round = 0; round < 200; round += 1) {
       const { host, hub } = ends()
@@ -115,7 +115,7 @@ describe('a channel', () => {
     }
   })
 
-  it('refuses every cut of a frame, and every frame with something behind it', () => {
+  it('rejects truncated frames and frames with trailing bytes', () => {
     const whole = frame()
     for (let length = 0; length < whole.length; length += 1)
       expect(closeOf(whole.subarray(0, length))).not.toBe('ok')
@@ -123,14 +123,14 @@ describe('a channel', () => {
     expect(closeOf(concat([whole, whole]))).toBe(CLOSE.malformed)
   })
 
-  it('does not take its own frames back', () => {
+  it('rejects its own frames when they are reflected back', () => {
     const { host, hub } = ends()
     expect(host.open(host.seal(content))).toMatchObject({ ok: false, close: 4401 })
     expect(hub.open(hub.seal(content))).toMatchObject({ ok: false, close: 4401 })
   })
 })
 
-it('50,000 mutated frames are all refused, and none throws', () => {
+it('rejects 50,000 mutated frames without throwing', () => {
   const next = seeded(2_024)
   const original = frame()
   const codes = new Map<number, number>()

@@ -118,11 +118,11 @@ const put =
     return unsigned
   }
 
-describe('a handshake', () => {
+describe('the handshake', () => {
   it.each([
     ['enrol', { mode: 'enrol', token }],
     ['resume', resume],
-  ] as const)('by %s ends in one session id on both sides', async (_mode, entry) => {
+  ] as const)('in %s mode gives both sides the same session id', async (_mode, entry) => {
     const it = server()
     const host = client({ entry })
     const step = await it.hello(sent(host.receive(it.challenge)))
@@ -135,7 +135,7 @@ describe('a handshake', () => {
     expect(it.challenge.length).toBeLessThanOrEqual(512)
   })
 
-  it('proves the token without sending its secret in any form', () => {
+  it('proves possession of the join token without sending its secret', () => {
     const hello = Buffer.from(helloFor(server().challenge))
     expect(hello.includes(token.id)).toBe(true)
     for (const form of ['hex', 'base64', 'base64url', 'latin1'] as const) {
@@ -144,7 +144,7 @@ describe('a handshake', () => {
     expect(hello.includes(toBase32(token.secret).slice(0, 20))).toBe(false)
   })
 
-  it('gives the store our own record, and only for the key that presents it', async () => {
+  it('accepts an enrolment record only if this coordinator signed it for the presenting key', async () => {
     const it = server()
     await it.hello(helloFor(it.challenge, { entry: resume }))
     expect(it.asked.resume[0]?.claimed).toMatchObject({ nodeId, serial: 1 })
@@ -157,7 +157,7 @@ describe('a handshake', () => {
     expect(forged.asked.resume[0]?.claimed).toBeNull()
   })
 
-  it('sends a signed refusal that only this connection believes', async () => {
+  it('sends a signed refusal that is valid only for this connection', async () => {
     const it = server({ decision: { ok: false, code: 'revoked', retryAfterMs: 5 } })
     const host = client({ entry: resume })
     const step = await it.hello(sent(host.receive(it.challenge)))
@@ -172,7 +172,7 @@ describe('a handshake', () => {
   })
 })
 
-describe('the coordinator closes', () => {
+describe('the coordinator closes the connection', () => {
   const refused: readonly (readonly [
     name: string,
     change: (hello: Uint8Array) => Uint8Array,
@@ -222,14 +222,14 @@ describe('the coordinator closes', () => {
       CLOSE.malformed,
     ],
   ]
-  it.each(refused)('%s', async (_name, change, close) => {
+  it.each(refused)('closes the connection on %s', async (_name, change, close) => {
     const it = server()
     expect(closeOf(await it.hello(change(helloFor(it.challenge, { entry: resume }))))).toBe(close)
     expect(it.asked.resume).toEqual([])
   })
 
   it.each([...SMALL_ORDER_ENCODINGS, `f0${'ff'.repeat(30)}7f`])(
-    'a node key that is a bad point: %s',
+    'closes the connection when the host key is an invalid curve point: %s',
     async (hex) => {
       const it = server()
       const hello = put(
@@ -240,7 +240,7 @@ describe('the coordinator closes', () => {
     },
   )
 
-  it('a HELLO whose node key has 31 bytes: nothing stands where it should any more', async () => {
+  it('closes the connection when a 31-byte host key shifts the HELLO fields', async () => {
     const it = server()
     const hello = helloFor(it.challenge, { entry: resume })
     const short = concat([
@@ -250,7 +250,7 @@ describe('the coordinator closes', () => {
     expect(closeOf(await it.hello(short))).toBe(CLOSE.malformed)
   })
 
-  it('an agent that is pinned to another coordinator, before its token is spent', async () => {
+  it('closes the connection of an agent pinned to another coordinator, without consuming its token', async () => {
     const it = server()
     expect(closeOf(await it.hello(helloFor(it.challenge, { coordinator: checked(rogue) })))).toBe(
       CLOSE.refused,
@@ -258,13 +258,13 @@ describe('the coordinator closes', () => {
     expect(it.asked).toMatchObject({ tokenKey: [], enrol: 0 })
   })
 
-  it('when the budget of signature checks is spent, before it checks one', async () => {
+  it('closes the connection without checking signatures when the rate budget is exhausted', async () => {
     const it = server({ budget: () => false })
     expect(closeOf(await it.hello(helloFor(it.challenge)))).toBe(CLOSE.rate)
   })
 })
 
-describe('the coordinator refuses, signed,', () => {
+describe('the coordinator sends a signed refusal', () => {
   const codeOf = async (
     it: ReturnType<typeof server>,
     change: Partial<ClientHandshakeOptions>,
@@ -273,7 +273,7 @@ describe('the coordinator refuses, signed,', () => {
     return step.do === 'refuse' ? step.code : step.do
   }
 
-  it('every bad token alike: unknown, wrong secret, or refused by the store', async () => {
+  it('gives the same refusal for an unknown token, a wrong secret and a token that the store rejects', async () => {
     const wrong: Entry = { mode: 'enrol', token: { ...token, secret: new Uint8Array(32).fill(9) } }
     const unknown = server({ known: false })
     expect(await codeOf(unknown, {})).toBe('token-refused')
@@ -284,14 +284,14 @@ describe('the coordinator refuses, signed,', () => {
     expect(await codeOf(spent, {})).toBe('token-refused')
   })
 
-  it('a certificate that is not ours, unless a proxy is declared', async () => {
+  it('refuses an agent that saw a foreign TLS certificate, unless a proxy is configured', async () => {
     const seen = { tlsPin: `sha256//${'B'.repeat(43)}=` }
     expect(await codeOf(server(), seen)).toBe('tls-intercepted')
     const identity = { key: coordinator, tlsPins: [pin], behindProxy: true }
     expect(await codeOf(server({ identity }), seen)).toBe('accept')
   })
 
-  it('versions that have nothing in common', async () => {
+  it('refuses an agent with no protocol version in common', async () => {
     const it = server()
     const hello = resigned(helloFor(it.challenge, { entry: resume }), (unsigned) =>
       replaceText(unsigned, '"versions":[1]', '"versions":[9]'),
@@ -301,8 +301,8 @@ describe('the coordinator refuses, signed,', () => {
   })
 })
 
-describe('the agent', () => {
-  it('says nothing to what is not a CHALLENGE, or offers no version in common', () => {
+describe("the agent's handshake", () => {
+  it('fails without replying to a malformed CHALLENGE or one with no common version', () => {
     const { challenge } = server()
     expect(client().receive(new Uint8Array(600)).do).toBe('fail')
     expect(client().receive(utf8('DRC1{}')).do).toBe('fail')
@@ -311,7 +311,7 @@ describe('the agent', () => {
     })
   })
 
-  it('believes only its own coordinator, and notices when CHALLENGE or HELLO was changed on the way', async () => {
+  it('trusts only its pinned coordinator and detects a handshake modified in transit', async () => {
     const trimmed = server()
     const host = client()
     const hello = sent(host.receive(replaceText(trimmed.challenge, '"serverTime":1', '"serverTime":2')))
@@ -336,7 +336,7 @@ describe('the agent', () => {
     ).toMatchObject({ do: 'fail', fault: 'coordinator-key-mismatch' })
   })
 
-  it('checks what even a signed ACCEPT says', async () => {
+  it('rejects a correctly signed ACCEPT that has invalid fields', async () => {
     const it = server()
     const host = client({ entry: resume })
     const hello = sent(host.receive(it.challenge))
@@ -383,7 +383,7 @@ const replaceText = (bytes: Uint8Array, from: string, to: string): Uint8Array =>
   return new Uint8Array(Buffer.from(latin.replace(from, to), 'latin1'))
 }
 
-it('text that is not canonical base64url or not UTF-8 has no bytes', () => {
+it('decodes non-canonical base64url and invalid UTF-8 to null', () => {
   expect(fromText('AB')).toBeNull()
   expect(fromText('AA==')).toBeNull()
   expect(fromText('+/')).toBeNull()

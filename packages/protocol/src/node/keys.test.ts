@@ -6,7 +6,7 @@ import { signingKey } from './sign.ts'
 
 const raw = signingKey(new Uint8Array(32).fill(5)).publicKey
 
-it('a key in text form is read back, and has a short form for people', () => {
+it('round-trips a public key through text, and derives its fingerprint and host id', () => {
   const text = keyText(raw)
   expect(text).toMatch(/^drvk1_[a-z2-7]{56}$/)
   expect(parseKeyText(text)).toEqual(raw)
@@ -14,7 +14,7 @@ it('a key in text form is read back, and has a short form for people', () => {
   expect(hostIdOf(raw)).toMatch(/^h-[a-z2-7]{16}$/)
 })
 
-it('every change of one character is noticed', () => {
+it('detects every single-character change in a formatted key', () => {
   const text = keyText(raw)
   const letters = 'abcdefghijklmnopqrstuvwxyz234567'.split('')
   const changed = text
@@ -23,7 +23,7 @@ it('every change of one character is noticed', () => {
   expect(changed.filter((other) => other !== text && parseKeyText(other) !== null)).toEqual([])
 })
 
-it('a text with a right checksum over a wrong key is refused', () => {
+it('rejects an invalid key even when its checksum is correct', () => {
   const small = `drvk1_${toBase32(new Uint8Array(32))}`
   expect(parseKeyText(small + checksum(small))).toBeNull()
   const short = `drvk1_${toBase32(raw.subarray(0, 31))}`
@@ -34,6 +34,6 @@ it('a text with a right checksum over a wrong key is refused', () => {
   expect(parseKeyText(`${keyText(raw)}\n`)).toBeNull()
 })
 
-it('two keys are never the same', () => {
+it('generates a different key each time', () => {
   expect(generateSigningPair().secret).not.toEqual(generateSigningPair().secret)
 })

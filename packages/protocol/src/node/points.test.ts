@@ -18,15 +18,15 @@ const LOW_ORDER_X25519 = [
 ] as const
 
 describe('an Ed25519 public key', () => {
-  it.each(SMALL_ORDER_ENCODINGS)('of small order is refused: %s', (hex) => {
+  it.each(SMALL_ORDER_ENCODINGS)('rejects a key of small order: %s', (hex) => {
     expect(signKeyFault(bytes(hex))).toBe('small-order')
   })
 
-  it('has 14 different small-order encodings on the list', () => {
+  it('lists 14 distinct small-order encodings', () => {
     expect(new Set(SMALL_ORDER_ENCODINGS).size).toBe(14)
   })
 
-  it('would be forgeable: one fixed signature verifies for any message under the identity', () => {
+  it('shows that under the identity key one fixed signature verifies for any message', () => {
     const identity = bytes(SMALL_ORDER_ENCODINGS[0] ?? '')
     const signature = new Uint8Array(64)
     signature[0] = 1
@@ -34,11 +34,11 @@ describe('an Ed25519 public key', () => {
     expect(nacl.sign.detached.verify(new Uint8Array([4]), signature, identity)).toBe(true)
   })
 
-  it.each([0, 31, 33, 64])('of %i bytes is refused', (length) => {
+  it.each([0, 31, 33, 64])('rejects a key of %i bytes', (length) => {
     expect(signKeyFault(new Uint8Array(length).fill(9))).toBe('length')
   })
 
-  it('that is not canonical is refused, for every y from p to 2^255-1', () => {
+  it('rejects non-canonical keys, for every y from p to 2^255-1', () => {
     for (let low = 0xed; low <= 0xff; low += 1) {
       for (const sign of ['7f', 'ff']) {
         const fault = signKeyFault(bytes(`${low.toString(16)}${'ff'.repeat(30)}${sign}`))
@@ -49,24 +49,24 @@ describe('an Ed25519 public key', () => {
     expect(signKeyFault(bytes(`eb${'ff'.repeat(30)}7f`))).toBeNull()
   })
 
-  it('that was generated is taken', () => {
+  it('accepts generated keys', () => {
     for (let round = 0; round < 50; round += 1)
       expect(signKeyFault(generateSigningPair().publicKey)).toBeNull()
   })
 })
 
 describe('an X25519 public key', () => {
-  it.each(LOW_ORDER_X25519)('of low order is refused: %s', (hex) => {
+  it.each(LOW_ORDER_X25519)('rejects a key of low order: %s', (hex) => {
     expect(sealKeyFault(bytes(hex))).not.toBeNull()
   })
 
-  it('of all zeros would give everybody the same shared key in tweetnacl', () => {
+  it('rejects the all-zero key, which gives every peer the same shared key in tweetnacl', () => {
     const zero = new Uint8Array(32)
     expect(nacl.box.before(zero, nacl.randomBytes(32))).toEqual(nacl.box.before(zero, nacl.randomBytes(32)))
     expect(sealKeyFault(zero)).toBe('small-order')
   })
 
-  it('of another length or with the top bit set is refused', () => {
+  it('rejects a key with the wrong length or with the top bit set', () => {
     const good = generateSealPair().publicKey
     expect(sealKeyFault(good)).toBeNull()
     expect(sealKeyFault(good.subarray(1))).toBe('length')
@@ -74,7 +74,7 @@ describe('an X25519 public key', () => {
   })
 })
 
-it('an encoding that is no point on the curve verifies nothing', () => {
+it('fails signature verification for a key that is not on the curve', () => {
   const offCurve = new Uint8Array(32).fill(0)
   offCurve[0] = 2
   expect(signKeyFault(offCurve)).toBeNull()

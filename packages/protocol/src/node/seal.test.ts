@@ -17,14 +17,14 @@ const ctx: SealContext = {
 const host = generateSealPair()
 
 describe('a sealed secret', () => {
-  it('opens for the host and the order that it was sealed for', async () => {
+  it('decrypts for the host and order that it was sealed for', async () => {
     const sealed = await sealSecret(utf8('s3cret'), ctx, host.publicKey)
     const opened = await openSealed(sealed, ctx, host.secret)
     expect(opened.ok && fromUtf8(opened.secret)).toBe('s3cret')
   })
 
   it.each(Object.keys(ctx) as (keyof SealContext)[])(
-    'is refused in an order with another %s',
+    'rejects a secret when the context has a different %s',
     async (field) => {
       const sealed = await sealSecret(utf8('s3cret'), ctx, host.publicKey)
       const other = { ...ctx, [field]: typeof ctx[field] === 'number' ? 99 : 'other' }
@@ -32,7 +32,7 @@ describe('a sealed secret', () => {
     },
   )
 
-  it('does not open for another key or with any byte changed', async () => {
+  it('fails to decrypt with another key or after any byte is changed', async () => {
     const sealed = await sealSecret(utf8('s3cret'), ctx, host.publicKey)
     expect(await openSealed(sealed, ctx, generateSealPair().secret)).toEqual({
       ok: false,
@@ -45,7 +45,7 @@ describe('a sealed secret', () => {
     expect((await openSealed(sealed.subarray(0, 60), ctx, host.secret)).ok).toBe(false)
   })
 
-  it('is opened by plain nacl.box, and its size tells only steps of 256 bytes', async () => {
+  it('is compatible with plain nacl.box and pads its size to a multiple of 256 bytes', async () => {
     const sealed = await sealSecret(utf8('s3cret'), ctx, host.publicKey)
     const inside = nacl.box.open(
       sealed.subarray(56),
@@ -62,7 +62,7 @@ describe('a sealed secret', () => {
     expect(longer.subarray(0, 32)).not.toEqual(sealed.subarray(0, 32))
   })
 
-  it('is never made for a weak key or of too many bytes', async () => {
+  it('refuses to encrypt to a weak key or to encrypt an oversized secret', async () => {
     await expect(sealSecret(utf8('x'), ctx, new Uint8Array(32))).rejects.toThrow(RangeError)
     await expect(sealSecret(new Uint8Array(MAX_SEALED_SECRET + 1), ctx, host.publicKey)).rejects.toThrow(
       RangeError,
@@ -75,7 +75,7 @@ describe('a sealed secret', () => {
 describe('a secret at rest', () => {
   const key = nacl.randomBytes(32)
 
-  it('opens only under its key and for its row', async () => {
+  it('decrypts a stored secret only with the right key and row id', async () => {
     const stored = await boxAtRest(utf8('token'), 'cluster/prod', key)
     expect(fromUtf8((await openAtRest(stored, 'cluster/prod', key)) ?? new Uint8Array())).toBe('token')
     expect(await openAtRest(stored, 'cluster/test', key)).toBeNull()
@@ -91,13 +91,13 @@ describe('a secret at rest', () => {
     expect(await openAtRest(stored.subarray(0, 10), 'cluster/prod', key)).toBeNull()
   })
 
-  it('cannot be moved between rows whose names run together', async () => {
+  it('does not confuse row ids when one is a prefix of the other', async () => {
     const stored = await boxAtRest(utf8('b:token'), 'a', key)
     expect(await openAtRest(stored, 'a:b', key)).toBeNull()
   })
 })
 
-it('padding is taken off only where it is exactly what was put on', () => {
+it('unpad accepts only the exact padding that pad writes', () => {
   for (const length of [0, 1, 251, 252, 253, 600]) {
     const padded = pad(new Uint8Array(length).fill(1))
     expect(padded.length % 256).toBe(0)

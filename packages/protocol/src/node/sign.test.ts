@@ -11,27 +11,27 @@ const key = signingKey(seed)
 const message = [utf8('the same bytes'), new Uint8Array([0, 255])]
 
 describe('a signature', () => {
-  it.each(domains)('made under "%s" fails under every other domain', (domain) => {
+  it.each(domains)('a signature for domain "%s" fails under every other domain', (domain) => {
     const signature = sign(domain, message, key)
     const holds = domains.filter((other) => verify(other, message, { signature, key }))
     expect(holds).toEqual([domain])
   })
 
-  it('covers its parts and not their borders alone', () => {
+  it('rejects a changed message, a truncated signature and an all-zero signature', () => {
     const signature = sign(DOMAINS.order, message, key)
     expect(verify(DOMAINS.order, [utf8('the same byte')], { signature, key })).toBe(false)
     expect(verify(DOMAINS.order, message, { signature: signature.subarray(0, 63), key })).toBe(false)
     expect(verify(DOMAINS.order, message, { signature: new Uint8Array(64), key })).toBe(false)
   })
 
-  it('no domain is the beginning of another, so that domain and bytes never run into each other', () => {
+  it('no signing domain is a prefix of another', () => {
     const starts = domains.map((domain) => `${domain}\0`)
     for (const one of starts) expect(starts.filter((other) => other.startsWith(one))).toEqual([one])
   })
 })
 
 describe('node:crypto and tweetnacl', () => {
-  it('make the same keys and the same signatures, and each verifies the other', () => {
+  it('node:crypto and tweetnacl produce identical keys and signatures', () => {
     for (let round = 0; round < 20; round += 1) {
       const pair = round === 0 ? { secret: seed, publicKey: key.publicKey } : generateSigningPair()
       const native = signingKey(pair.secret)
@@ -48,7 +48,7 @@ describe('node:crypto and tweetnacl', () => {
     }
   }, 20_000)
 
-  it('part on a malleated signature: only tweetnacl takes S + L, so nothing here is verified by it', () => {
+  it('rejects a malleated signature (S + L) that tweetnacl would accept', () => {
     const signature = malleated(sign(DOMAINS.order, message, key))
     expect(nacl.sign.detached.verify(signedInput(DOMAINS.order, message), signature, key.publicKey)).toBe(
       true,
@@ -57,7 +57,7 @@ describe('node:crypto and tweetnacl', () => {
   })
 })
 
-it('a key that is not a good point is no key to verify with', () => {
+it('rejects a verification key that is not a valid curve point', () => {
   expect(verifyKey(new Uint8Array(32))).toBeNull()
   expect(verifyKey(new Uint8Array(31).fill(3))).toBeNull()
   expect(verifyKey(key.publicKey)?.publicKey).toEqual(key.publicKey)

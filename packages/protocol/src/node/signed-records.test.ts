@@ -10,17 +10,17 @@ const coordinator = signingKey(new Uint8Array(32).fill(1))
 const stranger = signingKey(new Uint8Array(32).fill(2))
 const schema = z.strictObject({ id: z.string(), n: z.int() })
 
-describe('an order', () => {
+describe('a signed order', () => {
   const bytes = utf8('{"id":"ord-1","n":1}')
   const signed = signOrder(bytes, coordinator)
 
-  it('is read from its exact bytes, which are handed on unchanged', () => {
+  it('parses a verified order and returns its exact bytes', () => {
     const opened = openOrder(signed, coordinator, schema)
     expect(opened).toMatchObject({ ok: true, order: { id: 'ord-1', n: 1 } })
     expect(opened.ok && opened.bytes).toEqual(bytes)
   })
 
-  it('is refused by another key, with other bytes, or signed for another purpose', () => {
+  it('rejects an order with the wrong key, changed bytes or another signing domain', () => {
     expect(openOrder(signed, stranger, schema)).toEqual({ ok: false, reason: 'signature' })
     const respaced = { ...signed, order: toText(utf8('{"id":"ord-1", "n":1}')) }
     expect(openOrder(respaced, coordinator, schema)).toEqual({ ok: false, reason: 'signature' })
@@ -28,7 +28,7 @@ describe('an order', () => {
     expect(openOrder(elsewhere, coordinator, schema)).toEqual({ ok: false, reason: 'signature' })
   })
 
-  it('is refused where its text is not canonical or its content is not strict', () => {
+  it('rejects an order with non-canonical base64url or non-strict JSON', () => {
     const last = signed.signature.slice(-1)
     const loose = signed.signature.slice(0, -1) + String.fromCharCode(last.charCodeAt(0) + 1)
     expect(openOrder({ ...signed, signature: loose }, coordinator, schema)).toEqual({
@@ -43,7 +43,7 @@ describe('an order', () => {
 describe('an enrolment record', () => {
   const record = { nodeId: 'h-a', nodePub: toText(stranger.publicKey), serial: 1, at: 1_700_000_000_000 }
 
-  it('gives the same bytes for the same record, and opens under the key that signed it alone', () => {
+  it('signs a record deterministically, and verifies it only with the signing key', () => {
     const signed = signEnrolment(record, coordinator)
     const turned = { at: record.at, serial: record.serial, nodePub: record.nodePub, nodeId: record.nodeId }
     expect(signEnrolment(turned, coordinator)).toEqual(signed)
@@ -51,7 +51,7 @@ describe('an enrolment record', () => {
     expect(openEnrolment(signed, stranger)).toBeNull()
   })
 
-  it('is refused with one bit changed or with more in it than belongs there', () => {
+  it('rejects a record with a flipped bit or an extra field', () => {
     const signed = signEnrolment(record, coordinator)
     const bytes = fromText(signed.record) ?? new Uint8Array()
     bytes[12] = (bytes[12] ?? 0) ^ 1

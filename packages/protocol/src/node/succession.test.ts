@@ -20,17 +20,17 @@ const after = (...chain: readonly string[]): readonly [string, number] => {
   return [now, serial]
 }
 
-describe('what a coordinator is known by', () => {
-  it('is its newest word', () => expect(after(word(1, 'B'), word(2, 'C'))).toEqual([pin('C'), 2]))
+describe('followSuccession', () => {
+  it('returns the identity from the newest succession record', () => expect(after(word(1, 'B'), word(2, 'C'))).toEqual([pin('C'), 2]))
 
-  it('is never what somebody else says, or an older word', () => {
+  it('ignores records that are signed by another key, outdated or malformed', () => {
     expect(after(word(1, 'B', { by: stranger }))).toEqual([pin('A'), 0])
     expect(after(word(2, 'C'), word(1, 'B'))).toEqual([pin('C'), 2])
     expect(after('x', '', word(1, 'B').slice(0, -4))).toEqual([pin('A'), 0])
     expect(followSuccession(install, [])).toBe(install)
   })
 
-  it('goes on by the next key from the word that names it', () => {
+  it('verifies later records with the new key after a key change', () => {
     const change = word(2, 'B', { key: second })
     expect(after(change, word(3, 'C', { by: second }))).toEqual([pin('C'), 3])
     expect(after(change, word(3, 'C'))).toEqual([pin('B'), 2])

@@ -47,16 +47,16 @@ const TABLE: readonly (readonly [name: string, input: string, fault: TokenFault 
 ]
 
 describe('a join token', () => {
-  it('is read back from its text', () => {
+  it('parses a formatted token back to the same value', () => {
     expect(parseToken('join', text)).toEqual({ ok: true, token })
     expect(text).toMatch(/^drvj1_abcdefgh23_[a-z2-7]{52}_[a-z2-7]{4}$/)
   })
 
-  it.each(TABLE)('%s', (_name, input, fault) => {
+  it.each(TABLE)('gives the expected parse result for case %s', (_name, input, fault) => {
     expect(faultOf(input)).toBe(fault)
   })
 
-  it('7 with any one character changed is refused before anything is looked up', () => {
+  it('rejects a token with any single character changed, before any lookup', () => {
     const letters = 'abcdefghijklmnopqrstuvwxyz234567_'.split('')
     const changed = text
       .split('')
@@ -64,7 +64,7 @@ describe('a join token', () => {
     expect(changed.filter((other) => other !== text && faultOf(other) === 'ok')).toEqual([])
   })
 
-  it('30 of a hundred thousand random ones of the right shape, next to none gets past the checksum', () => {
+  it('the checksum rejects nearly all of 100,000 random well-formed tokens', () => {
     const letters = 'abcdefghijklmnopqrstuvwxyz234567'
     let state = 99
     const next = (): string => {
@@ -76,25 +76,25 @@ describe('a join token', () => {
     expect(made.filter((input) => faultOf(input) === 'ok').length).toBeLessThanOrEqual(2)
   })
 
-  it('of one kind is not one of the other', () => {
+  it('does not accept a join token as an API token', () => {
     expect(parseToken('api', text)).toEqual({ ok: false, fault: 'other-kind' })
     const api = makeToken('api')
     expect(parseToken('api', tokenText(api))).toEqual({ ok: true, token: api })
   })
 
-  it('a refusal never holds what was typed', () => {
+  it('never includes the input in a parse error', () => {
     const refusals = TABLE.map(([, input]) => parseToken('join', input)).filter((result) => !result.ok)
     expect(refusals.length).toBeGreaterThan(20)
     expect(new Set(refusals.map((refusal) => Object.keys(refusal).join(',')))).toEqual(new Set(['ok,fault']))
   })
 })
 
-it('the proving key depends on the secret alone', () => {
+it("derives a token's signing key from its secret only", () => {
   expect(tokenSigningKey({ ...token, id: 'zzzzzzzzzz' }).publicKey).toEqual(tokenSigningKey(token).publicKey)
   expect(tokenSigningKey(makeToken('join')).publicKey).not.toEqual(tokenSigningKey(token).publicKey)
 })
 
-it('two tokens are never the same', () => {
+it('generates a different token each time', () => {
   const ids = new Set(Array.from({ length: 200 }, () => makeToken('join').id))
   expect(ids.size).toBe(200)
 })

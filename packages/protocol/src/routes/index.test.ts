@@ -2,7 +2,7 @@ import { packagesLoadedBy } from '@drover/test/kit/loaded-packages.ts'
 import { expect, it } from 'vitest'
 import { ROUTES } from './index.ts'
 
-it('needs no zod', () => {
+it('the routes entry point does not import zod', () => {
   expect(packagesLoadedBy(new URL('index.ts', import.meta.url))).not.toContain('zod')
   expect(ROUTES['health.read'].path).toBe('/api/v1/health')
   expect(packagesLoadedBy(new URL('shapes.ts', import.meta.url))).toContain('zod')

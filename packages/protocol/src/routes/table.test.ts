@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import type { Route } from './route.ts'
 import { ROUTES } from './table.ts'
 
-it('has these routes, with their right, their status and their budget: old clients know them', () => {
+it("keeps each route's path, permission, status and rate class stable for old clients", () => {
   const routes: readonly Route[] = Object.values(ROUTES)
   expect(
     routes.map(({ method, path, right, status = 200, rate = 'general' }) =>

@@ -1,17 +1,17 @@
 import { expect, it } from 'vitest'
 import { urlOf } from './url-of.ts'
 
-it('fills every place of a path', () => {
+it('fills in every path parameter', () => {
   expect(urlOf('copy.download', { params: { name: 'home', snapshot: 'nightly-1' } })).toBe(
     '/api/v1/clusters/home/snapshots/nightly-1/copy',
   )
 })
 
-it('keeps what was typed inside its place', () => {
+it("percent-encodes path parameters so that they can't alter the path", () => {
   expect(urlOf('host.read', { params: { name: '../runs?x=1' } })).toBe('/api/v1/hosts/..%2Fruns%3Fx%3D1')
 })
 
-it('leaves out what a query does not hold', () => {
+it('omits undefined query parameters', () => {
   expect(urlOf('event.follow', { query: {} })).toBe('/api/v1/events')
   expect(urlOf('event.follow', { query: { after: undefined } })).toBe('/api/v1/events')
   expect(urlOf('host.logs', { params: { name: 'one' }, query: { unit: 'k3s', lines: '5' } })).toBe(

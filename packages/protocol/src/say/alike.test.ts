@@ -12,13 +12,13 @@ const texts = (items: readonly ReturnType<typeof host>[]): readonly string[] =>
 const memory = (name: string, have: number): ReturnType<typeof host> =>
   host(name, say('finding.memory', { host: name, have, role: 'agent', need: 512 }))
 
-it('what is alike is said once, with the names first, «each» for the host, and numbers from which to which', () => {
+it('merges similar messages into one, listing the hosts first and showing numbers as a range', () => {
   expect(texts([memory('node-10', 300), memory('node-9', 256), memory('node-8', 256)])).toEqual([
     'node-8, node-9, node-10: each has 256 to 300 MB of memory; for the role agent it needs 512 MB; pods may get killed',
   ])
 })
 
-it('what differs in anything else stays apart, in its order', () => {
+it('keeps messages separate and in order when other arguments differ', () => {
   const port = (name: string, what: string): ReturnType<typeof host> =>
     host(name, say('finding.used-port', { host: name, port: what }))
   expect(
@@ -30,7 +30,7 @@ it('what differs in anything else stays apart, in its order', () => {
   ])
 })
 
-it('lists of hosts are put together', () => {
+it('combines the host lists of merged messages', () => {
   const wait = (name: string, witnesses: string): ReturnType<typeof host> =>
     host(name, say('wait.witness', { witnesses, ports: '22' }))
   expect(texts([wait('a', 'node-1, node-2'), wait('b', 'node-2, node-3')])).toEqual([

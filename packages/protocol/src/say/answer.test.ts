@@ -114,16 +114,16 @@ it.each<[string, Live]>([
     { ...buildLive(), clusters: [liveCluster(), liveCluster({ name: 'shop' })] },
   ],
   ['next: 3 hosts are free. Describe the cluster you want.', { ...buildLive(), clusters: [] }],
-])('says once: %s', (sentence, live) => expect(told(live)).toEqual([sentence]))
+])('produces exactly one summary: %s', (sentence, live) => expect(told(live)).toEqual([sentence]))
 
-it("never says that all is well while a cluster can't lose what it should", () => {
+it("keeps reporting a long-dead server while the cluster's fault tolerance is reduced", () => {
   const old = { ...DOWN, silentSince: NOON - 9 * 86_400_000 }
   expect(told(buildLive(up(2), servers(old, 's2')))).toEqual([
     expect.stringContaining('down since 2026-12-05 07:12 UTC'),
   ])
 })
 
-it('has the most serious first, and of one cluster only its own', () => {
+it('sorts summaries by severity and can filter them by cluster', () => {
   const live = buildLive({ run: RUN }, presses({}))
   const both = {
     ...live,
@@ -137,7 +137,7 @@ it('has the most serious first, and of one cluster only its own', () => {
   ])
 })
 
-it('tells hosts apart that fell silent more than a minute apart', () => {
+it('reports hosts separately if they became unreachable more than a minute apart', () => {
   const hosts = [liveHost('a', SILENT), liveHost('b', { silentSince: SILENT.silentSince + 61_000 })]
   expect(told(buildLive({}, hosts)).join()).toMatch(/^silent: b has .* 07:05 UTC.,silent: a has /)
 })

@@ -4,19 +4,19 @@ import { applyChange, changesIn } from './apply-change.ts'
 
 const live = { ...buildLive(), seq: 5 }
 
-it('replaces, adds and removes whole entries, and keeps the others as the same objects', () => {
+it('replaces, adds and removes overview entries, and keeps the identity of unchanged ones', () => {
   const hosts = [liveHost('s1'), liveHost('new')]
   const next = applyChange(live, { after: 5, seq: 6, at: 9, hosts, gone: { clusters: [], hosts: ['s2'] } })
   expect(next).toEqual({ ...live, seq: 6, at: 9, hosts: [hosts[0], live.hosts[2], hosts[1]] })
   expect([next?.clusters === live.clusters, next?.hosts[1] === live.hosts[2]]).toEqual([true, true])
 })
 
-it('skips what is older than the picture, and gives up where something is missing', () => {
+it('ignores an outdated change, and returns null when a change is missing', () => {
   expect(applyChange(live, { after: 3, seq: 4, at: 0, hosts: [liveHost('s1')] })).toBe(live)
   expect(applyChange(live, { after: 6, seq: 7, at: 0 })).toBeNull()
 })
 
-it('reads changes wherever the text is cut', async () => {
+it('parses changes regardless of where the stream is split', async () => {
   const text = 'data: {"seq":1}\n\n: beat\n\ndata: {"seq":2}\n\ndata: {"se'
   for (let cut = 0; cut < text.length; cut += 1) {
     const seen = []

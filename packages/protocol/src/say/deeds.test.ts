@@ -8,6 +8,6 @@ it.each([
   ['access.make', 'ben', 'asked', 'asked to create an API token for ben'],
   ['access.make', '', 'done', 'created an API token'],
   ['of.a-newer-version', 'x', 'done', 'called of.a-newer-version x'],
-] as const)('%s %s %s', (...[what, on, outcome, words]) =>
+] as const)('formats the audit action for route %s, target %s and outcome %s', (...[what, on, outcome, words]) =>
   expect(deedText({ what, on, outcome })).toBe(words),
 )

@@ -28,9 +28,9 @@ it.each<[string, readonly string[], string]>([
   ],
   ['each once', ['a', 'a'], 'a'],
   ['nobody', [], ''],
-])('%s', (_what, names, text) => expect(shortNames(names)).toBe(text))
+])('formats a name list: %s', (_what, names, text) => expect(shortNames(names)).toBe(text))
 
-it('sorts names as Intl does with numbers', () => {
+it('sorts names like Intl.Collator with numeric ordering', () => {
   const names =
     'a a-1 a-2 a-10 a-10b a-10-2 a-10-11 a-100 a-19 a.b a1 a02 a9 a10 ab b 9 10 10.0.0.9 10.0.0.10 10.0.1.1'
   const [all, { compare }] = [names.split(' '), new Intl.Collator('en', { numeric: true })]

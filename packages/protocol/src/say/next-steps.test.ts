@@ -7,20 +7,20 @@ import { SENTENCES } from './sentences.ts'
 const places = (text: string): readonly string[] =>
   [...text.matchAll(/\{(\w+)\}/g)].map(([, name = '']) => name)
 
-describe('what to do about a finding', () => {
+describe('finding remedies', () => {
   // The arguments of host checks are verified against their texts in the tests of those checks.
   const others = Object.entries(NEXT_STEPS).filter(([code]) => !Object.hasOwn(CHECKS, code))
-  it.each(others)('%s asks for no argument that the finding lacks', (code, text) => {
+  it.each(others)('the remedy for %s uses only arguments that the finding has', (code, text) => {
     expect(places(SENTENCES[code as keyof typeof NEXT_STEPS])).toEqual(
       expect.arrayContaining([...places(text)]),
     )
   })
 
-  it('is said with the arguments of the finding', () => {
+  it("fills in a remedy with the finding's arguments", () => {
     expect(nextStep(say('finding.no-hash', { version: 'v1.36.2+k3s1', arch: 'arm64' }))).toBe(
       'import the binary with drover artifacts import, or set k3s.sha256.arm64 in the spec',
     )
   })
 
-  it('is nothing for what is no finding', () => expect(nextStep(say('run.resumed'))).toBeNull())
+  it('returns no remedy for a message that is not a finding', () => expect(nextStep(say('run.resumed'))).toBeNull())
 })

@@ -17,7 +17,7 @@ const placed = (text: string): readonly string[] => {
   return placeSteps(steps).map((line) => `${line[0].key} ${line.map(({ host }) => host).join('')}`)
 }
 
-describe('equal steps', () => {
+describe('groupSteps', () => {
   it.each([
     ['are one line in one round', '1 a get, 1 b get, 1 c GO, 1 d GO', ['get ab', 'GO1 cd']],
     ['stand where the last of them is', '1 a get, 2 c GO, 3 b get', ['GO2 c', 'get ab']],
@@ -47,14 +47,14 @@ describe('equal steps', () => {
       '1 a let, 1 c let, 2 a let, 2 b let, 3 c GO, 4 a let, 4 b let',
       ['let c', 'GO3 c', 'let aabab'],
     ],
-  ])('%s', (_what, text, lines) => expect(placed(text)).toEqual(lines))
+  ])('equal steps %s', (_what, text, lines) => expect(placed(text)).toEqual(lines))
 
-  it('keep the order of each host', () => {
+  it("preserves the order of each host's steps", () => {
     const text = '1 a get, 1 b get, 2 a set, 3 a GO, 4 c get, 5 c set, 5 b set, 6 b GO, 7 c GO'
     expect(placed(text)).toEqual(['get abc', 'set acb', 'GO3 a', 'GO6 b', 'GO7 c'])
   })
 
-  it('are all there in any plan, and each stands on the right side of what it belongs to', () => {
+  it('keeps every step and respects dependencies in random plans', () => {
     for (let seed = 0; seed < 500; seed += 1) {
       const random = randomFrom(seed)
       const pick = (count: number): number => Math.floor(random() * count)

@@ -41,8 +41,8 @@ const planOf = (...rounds: readonly (readonly Planned[])[]): Pick<ForecastShown,
 
 const textOf = ({ hosts, does }: StepLine): string => `${shortNames(hosts)}: ${render(does)}`
 
-describe('the steps of a plan', () => {
-  it('are one line where they are equal apart from the host, and tell what becomes of the cluster', () => {
+describe('step lines of a plan', () => {
+  it('merges steps that differ only by host, and reports the resulting membership', () => {
     const lines = stepLines(THREE, null)
     expect(lines.map(textOf).slice(0, 3)).toEqual([
       'node-1 to node-5: install k3s v1.36.2+k3s1 (origin: release)',
@@ -59,7 +59,7 @@ describe('the steps of a plan', () => {
     )
   })
 
-  it('that are done to hosts name them, those that carry them out stand before it', () => {
+  it('names the target hosts in the message and the executing hosts before it', () => {
     const drain = (host: string): Planned =>
       step('s', say('step.node.drain', { host }), { kind: 'node.drain', class: 'disrupt' })
     const [line, ...more] = stepLines(planOf([drain('a')], [drain('b')]), null)
@@ -67,7 +67,7 @@ describe('the steps of a plan', () => {
     expect([line?.rounds, more]).toEqual([2, []])
   })
 
-  it('restart a k3s that runs, and say so where that interrupts the API', () => {
+  it('describes starting a running k3s as a restart, and warns if that interrupts the API', () => {
     const server = step('s', say('step.k3s.start.server', { cluster: 'home' }), {
       class: 'disrupt',
       why: say('why.restart.server', { host: 's' }) as Planned['why'],
@@ -85,7 +85,7 @@ describe('the steps of a plan', () => {
   })
 })
 
-describe('the steps of a run', () => {
+describe('step lines of a run', () => {
   const install = say('step.binary.install', { version: 'v1.36.2+k3s1', origin: 'release' })
   const start = say('step.k3s.start.agent', { cluster: 'home' })
   const plan = planOf(
@@ -112,7 +112,7 @@ describe('the steps of a run', () => {
       `${String(done)}/${String(steps)} ${orders.map(({ state }) => state).join()}`.trim(),
     )
 
-  it('tell how many are done, and what the last attempt at the others is at', () => {
+  it('reports how many steps are done and the state of the latest attempts', () => {
     expect(far(runOf([]))).toEqual(['0/2', '0/2'])
     expect(
       far(
@@ -125,13 +125,13 @@ describe('the steps of a run', () => {
     ).toEqual(['1/2 applying,done', '0/2'])
   })
 
-  it('are done where the run is, or where their host has gone on without them', () => {
+  it('counts a step as done when the run has finished or its host has moved past it', () => {
     const later = order('a', 'done', { kind: 'k3s.start', does: start as OrderShown['does'] })
     expect(far(runOf([later]))).toEqual(['1/2', '1/2 done'])
     expect(far(runOf([later], 'done'))).toEqual(['2/2', '2/2 done'])
   })
 
-  it('that nobody planned are there as long as they are not done', () => {
+  it('lists unplanned steps until they are done', () => {
     const learner = say('step.etcd.remove.learner', { host: 'c' }) as OrderShown['does']
     const extra = order('s', 'sent', { kind: 'etcd.remove', does: learner })
     expect(stepLines(plan, runOf([extra])).at(-1)).toMatchObject({
@@ -142,7 +142,7 @@ describe('the steps of a run', () => {
     expect(stepLines(plan, runOf([{ ...extra, state: 'done' }]))).toHaveLength(2)
   })
 
-  it('of which one is planned twice are met in their order', () => {
+  it('matches orders in sequence when the same step is planned twice', () => {
     const twice = planOf([step('a', start)], [step('s', install, { class: 'disrupt' })], [step('a', start)])
     const begun = order('a', 'done', { kind: 'k3s.start', does: start as OrderShown['does'] })
     const lines = stepLines(twice, runOf([begun]))

@@ -15,7 +15,7 @@ describe('parseCron', () => {
     expect(parseCron('10-30/10 0 1 * *')?.minutes).toEqual([10, 20, 30])
   })
 
-  it('takes 7 for Sunday', () => {
+  it('treats weekday 7 as Sunday', () => {
     expect(parseCron('0 0 * * 7')?.weekdays).toEqual([0])
     expect(parseCron('0 0 * * 0,7')?.weekdays).toEqual([0])
   })
@@ -38,7 +38,7 @@ describe('parseCron', () => {
     '1, * * * *',
     '0 0 1 * 1',
     '-1 * * * *',
-  ])('refuses %s', (text) => {
+  ])('rejects the cron expression %s', (text) => {
     expect(parseCron(text)).toBeNull()
   })
 })

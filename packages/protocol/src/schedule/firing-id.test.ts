@@ -5,8 +5,8 @@ import { firingId, readFiringId, timeName } from './firing-id.ts'
 
 const at = Date.parse('2026-11-21T18:05:00Z')
 
-describe('firing ids', () => {
-  it('name what, schedule and planned time, and can be read back', () => {
+describe('scheduled job ids', () => {
+  it('encodes the kind, schedule and planned time, and parses them back', () => {
     const id = firingId({ what: 'sched', schedule: 'six-hours', at })
     expect(id).toBe('sched-six-hours-20261121t1805z')
     expect(readFiringId(id)).toEqual({ what: 'sched', schedule: 'six-hours', at })
@@ -25,11 +25,11 @@ describe('firing ids', () => {
     'sched-a-/../b-20261121t1805z',
     'other-a-20261121t1805z',
     `sched-${'a'.repeat(25)}-20261121t1805z`,
-  ])('does not take %s for one', (id) => {
+  ])('does not parse %s as a scheduled job id', (id) => {
     expect(readFiringId(id)).toBeNull()
   })
 
-  it('are ids of orders, but of none that a coordinator may sign', () => {
+  it('accepts a job id as an order id, but not in an order signed by the coordinator', () => {
     const id = firingId({ what: 'sched', schedule: 'a', at })
     expect(OrderIdSchema.safeParse(id).success).toBe(true)
     expect(OrderSchema.shape.id.safeParse(id).success).toBe(false)

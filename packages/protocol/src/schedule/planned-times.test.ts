@@ -26,8 +26,8 @@ const next = (text: string, timeZone: string, about: { from: string; count: numb
   return times
 }
 
-describe('planned times', () => {
-  it('come after and before a moment, the moment itself being before', () => {
+describe('cron times', () => {
+  it('finds the next and previous time, counting an exact match as previous', () => {
     const [cron, utc] = [cronOf('0 */6 * * *'), zone('UTC')]
     const noon = Date.parse('2026-11-21T12:00:00Z')
     expect(shown(plannedAfter(cron, utc, noon))).toBe('2026-11-21T18:00')
@@ -35,7 +35,7 @@ describe('planned times', () => {
     expect(shown(plannedBefore(cron, utc, noon - 1))).toBe('2026-11-21T06:00')
   })
 
-  it('follow the clocks of their zone', () => {
+  it('evaluates a schedule in its time zone', () => {
     expect(next('30 3 * * *', 'Asia/Kolkata', { from: '2026-06-01T00:00:00Z', count: 1 })).toEqual([
       '2026-06-01T22:00',
     ])
@@ -44,7 +44,7 @@ describe('planned times', () => {
     ])
   })
 
-  it('know leap days and days that never come', () => {
+  it('handles leap days and dates that never occur', () => {
     expect(next('0 0 29 2 *', 'UTC', { from: '2096-03-01T00:00:00Z', count: 1 })).toEqual([
       '2104-02-29T00:00',
     ])
@@ -53,7 +53,7 @@ describe('planned times', () => {
   })
 
   // Berlin: 29 March 2026 02:00 becomes 03:00, 25 October 2026 03:00 becomes 02:00; both at 01:00 UTC.
-  it('are not lost where clocks are set forward', () => {
+  it('does not lose a daily run when daylight saving skips its time', () => {
     expect(next('30 2 * * *', 'Europe/Berlin', { from: '2026-03-28T00:00:00Z', count: 3 })).toEqual([
       '2026-03-28T01:30',
       '2026-03-29T01:30',
@@ -70,7 +70,7 @@ describe('planned times', () => {
     ])
   })
 
-  it('come once where clocks are set back, and each hour where they come every hour', () => {
+  it('runs a daily job once and an hourly job twice in an hour that daylight saving repeats', () => {
     expect(next('30 2 * * *', 'Europe/Berlin', { from: '2026-10-24T12:00:00Z', count: 2 })).toEqual([
       '2026-10-25T00:30',
       '2026-10-26T01:30',
@@ -85,7 +85,7 @@ describe('planned times', () => {
     ).toBe('2026-10-25T00:30')
   })
 
-  it('come once where the clocks of midnight are set', () => {
+  it('runs once when the daylight saving change is at midnight', () => {
     expect(next('0 0 * * *', 'America/Havana', { from: '2026-03-07T12:00:00Z', count: 2 })).toEqual([
       '2026-03-08T05:00',
       '2026-03-09T04:00',
@@ -96,7 +96,7 @@ describe('planned times', () => {
     ])
   })
 
-  it('are the same forwards and backwards, for a year of days with changed clocks', () => {
+  it('gives consistent times forwards and backwards over a year with clock changes', () => {
     for (const [text, name] of [
       ['15 */3 * * *', 'Europe/Berlin'],
       ['45 1 * * *', 'America/New_York'],
@@ -116,7 +116,7 @@ describe('planned times', () => {
 })
 
 describe('wallClockOf', () => {
-  it('knows no zone that does not exist', () => {
+  it('converts to local time, and returns null for an unknown time zone', () => {
     expect(wallClockOf('Europe/Nowhere')).toBeNull()
     expect(shown(zone('Europe/Berlin')(Date.parse('2026-07-01T12:00:00Z')))).toBe('2026-07-01T14:00')
   })

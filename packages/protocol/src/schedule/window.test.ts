@@ -9,7 +9,7 @@ const next = (window: string, at: string, zone = 'UTC'): string => {
   return opens === null ? 'open' : new Date(opens).toISOString().slice(0, 16)
 }
 
-describe('a window', () => {
+describe('time windows', () => {
   // 26 December 2026 is a Saturday.
   it.each([
     ['2026-12-20T12:00Z', '2026-12-26T02:00'],
@@ -17,18 +17,18 @@ describe('a window', () => {
     ['2026-12-26T02:00Z', 'open'],
     ['2026-12-26T04:59Z', 'open'],
     ['2026-12-26T05:00Z', '2027-01-02T02:00'],
-  ])('at %s: %s', (at, expected) => {
+  ])('at %s, the next opening of a Saturday window is: %s', (at, expected) => {
     expect(next('Sat 02:00-05:00', at)).toBe(expected)
   })
 
-  it('may end on the next day, also after its last weekday', () => {
+  it('allows a window to end on the next day, even after its last weekday', () => {
     expect(next('Mon-Fri 22:00-04:00', '2026-12-26T03:59Z')).toBe('open')
     expect(next('Mon-Fri 22:00-04:00', '2026-12-26T04:00Z')).toBe('2026-12-28T22:00')
     expect(next('Fri-Mon 22:00-24:00', '2026-12-27T23:00Z')).toBe('open')
     expect(next('Fri-Mon 22:00-24:00', '2026-12-29T23:00Z')).toBe('2027-01-01T22:00')
   })
 
-  it('without days comes every day, by the clocks of its zone, also where they are set', () => {
+  it('opens a window without weekdays every day in local time, including across daylight saving changes', () => {
     expect(next('2:00-5:00', '2026-12-20T00:59Z', 'Europe/Berlin')).toBe('2026-12-20T01:00')
     expect(next('02:00-05:00', '2026-03-29T02:59Z', 'Europe/Berlin')).toBe('open')
     expect(next('02:00-05:00', '2026-03-29T03:00Z', 'Europe/Berlin')).toBe('2026-03-30T00:00')
@@ -46,7 +46,7 @@ describe('a window', () => {
     'Someday 02:00-05:00',
     'Sat 02:00-05:00 UTC',
     'Sat, Sun 02:00-05:00',
-  ])('is not %j', (text) => {
+  ])('rejects the window %j', (text) => {
     expect(parseWindow(text)).toBeNull()
     expect(WindowSchema.safeParse(text).success).toBe(false)
   })

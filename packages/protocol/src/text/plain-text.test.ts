@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { plainJson, plainText } from './plain-text.ts'
 
-describe('plainText', () => {
+describe('normalizePastedYaml', () => {
   it.each([
     ['spaces that do not break', 'k3s:\n\u00A0\u00A0version:\u00A0v1', 'k3s:\n  version: v1'],
     ['characters that nobody sees', '\uFEFFclu\u200Bster: home\u200E', 'cluster: home'],
@@ -15,7 +15,7 @@ describe('plainText', () => {
     ['tabs for levels', 'a:\n\tb:\n\t\tc: 1', 'a:\n  b:\n    c: 1'],
     ['the fence of a code block', '```yaml\na: 1\n```', '\na: 1\n'],
     ['an empty document at the end', 'a: 1\n--- # end\n\n', 'a: 1\n'],
-  ])('puts %s right', (_what, text, plain) => expect(plainText(text)).toBe(plain))
+  ])('normalises %s', (_what, text, plain) => expect(plainText(text)).toBe(plain))
 
   it.each([
     ['quotes within quotes', 'a: "he said “no”"'],
@@ -23,9 +23,9 @@ describe('plainText', () => {
     ['a second document', 'a: 1\n---\nb: 2'],
     ['tabs among spaces', 'a:\n  b: 1\n\tc: 2'],
     ['a mark that turns letters around', 'a: \u202Eb'],
-  ])('leaves %s', (_what, text) => expect(plainText(text)).toBe(text))
+  ])('leaves %s unchanged', (_what, text) => expect(plainText(text)).toBe(text))
 })
 
-it('plainJson puts the quotes and spaces of a chat right', () => {
+it('normalizePastedJson fixes curly quotes and non-breaking spaces', () => {
   expect(plainJson('{“a”:\u00A0“b”}\r\n')).toBe('{"a": "b"}\n')
 })
