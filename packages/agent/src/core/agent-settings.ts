@@ -2,18 +2,21 @@ import { type Proxies, RELEASES } from '@drover/protocol'
 import * as z from 'zod'
 
 /**
- * What steps need of the agent's own settings. `releaseBase`: where `<version>/<file>` of k3s is;
- * `coordinators`: URLs of the coordinator; `pin`: SHA-256 of its TLS public key info in base64.
+ * The agent settings that steps use. `releaseBase` is the URL under which k3s releases are served as
+ * `<version>/<file>`, and `coordinators` lists the coordinator's URLs. `pin` is the base64 SHA-256 of the
+ * coordinator's TLS public key info.
  */
 export type AgentSettings = {
   readonly releaseBase: string
   readonly coordinators: readonly string[]
   readonly pin: string | null
-  /** This host's proxies, for k3s's containerd; downloads know them by themselves. */
+  /**
+   * This host's HTTP proxies, passed on to containerd in k3s. Downloads read the proxy settings separately.
+   */
   readonly proxies?: Proxies
 }
 
-/** Where k3s publishes its releases. */
+/** The official download location for k3s releases. */
 export const RELEASE_BASE = RELEASES
 
 const web = z.string().regex(/^https?:\/\/[^\s]{1,500}$/)
@@ -24,7 +27,7 @@ const FileSchema = z.looseObject({
 })
 const EnrolmentSchema = z.looseObject({ endpoints: z.array(web) })
 
-/** Reads what concerns steps from the text of /etc/drover/agent.json; null where it is not JSON of that form. */
+/** Parses the settings that steps use from /etc/drover/agent.json. Returns null if the file is invalid. */
 export const readAgentSettings = (text: string): AgentSettings | null => {
   const read = FileSchema.safeParse(parsed(text))
   if (!read.success) return null
@@ -37,8 +40,8 @@ export const readAgentSettings = (text: string): AgentSettings | null => {
 }
 
 /**
- * The coordinator's URLs as it gave them last, from the text of the enrolment record's file; empty where
- * there is none.
+ * Parses the coordinator's most recently announced URLs from the enrolment record. Returns an empty list if
+ * there is no valid record.
  */
 export const readEndpoints = (text: string): readonly string[] => {
   const read = EnrolmentSchema.safeParse(parsed(text))
@@ -47,7 +50,10 @@ export const readEndpoints = (text: string): readonly string[] => {
 
 const FollowedSchema = z.looseObject({ pin: z.string().startsWith('sha256//') })
 
-/** The coordinator's pin as it said itself last, from the text of that file; null where it never changed. */
+/**
+ * Parses the coordinator's most recently announced TLS pin from the enrolment record. Returns null if the pin
+ * has never changed.
+ */
 export const readFollowedPin = (text: string): string | null => {
   const read = FollowedSchema.safeParse(parsed(text))
   return read.success ? read.data.pin.replace(/^sha256\/\//, '') : null

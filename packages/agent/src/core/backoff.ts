@@ -1,7 +1,4 @@
-/**
- * How long to wait between attempts: full jitter between one second and a ceiling that doubles up to a
- * minute.
- */
+/** Retry delays use full jitter between one second and a ceiling that doubles up to one minute. */
 export const BACKOFF = { leastMs: 1_000, mostMs: 60_000, hourMs: 3_600_000 } as const
 
 /**
@@ -15,12 +12,15 @@ export const backoffMs = (attempt: number, random: number): number => {
 }
 
 /**
- * What a coordinator's signed refusal asks for: `revoked` is asked again hourly, the rest as told within an
- * hour.
+ * A signed connection refusal from the coordinator. The agent retries hourly after `revoked`, and otherwise
+ * after `retryAfterMs`, capped at one hour.
  */
 export type RefusalDelay = { code: string; retryAfterMs: number }
 
-/** Delay after a signed refusal, never shorter than the usual backoff. */
+/**
+ * Returns the retry delay after the coordinator refuses a connection. It is never shorter than the normal
+ * backoff.
+ */
 export const refusalBackoffMs = (refusal: RefusalDelay, attempt: number, random: number): number => {
   const usual = backoffMs(attempt, random)
   if (refusal.code === 'revoked') return BACKOFF.hourMs + usual

@@ -1,5 +1,8 @@
 import type { OrderReport } from '@drover/protocol'
 
-/** True for the last report of an attempt: the one that is repeated until the coordinator has stored it. */
+/**
+ * Returns true for the final report of an order attempt. The agent resends that report until the coordinator
+ * has stored it.
+ */
 export const hasEnded = ({ state }: OrderReport): boolean =>
   state === 'done' || state === 'failed' || state === 'refused'

@@ -6,8 +6,8 @@ const failure = { code: ErrorCodeSchema, message: z.string(), evidence: z.string
 const elapsedMs = z.int().min(0)
 
 /**
- * Bodies of the records of an order's journal by type; the number on disk is the place in
- * {@link RECORD_TYPES}.
+ * The body schema for each type of order journal record. A type's number on disk is its index in {@link
+ * JOURNAL_RECORD_TYPES}.
  */
 export const RECORDS = {
   RECEIVED: z.strictObject({ order: z.string(), signature: z.string(), at: z.int() }),
@@ -36,16 +36,14 @@ export const RECORDS = {
   }),
 } as const
 
-/** Name of a record type. */
 export type RecordType = keyof typeof RECORDS
 /** One record of an order's journal. */
 export type JournalRecord = {
   [T in RecordType]: { readonly type: T } & (T extends 'ACKED' ? unknown : z.infer<(typeof RECORDS)[T]>)
 }[RecordType]
-/** How an undo ended. */
 export type Undone = z.infer<typeof undone>
 
-/** Record types by their number on disk, which never changes; 0 is none. */
+/** Record types, indexed by their number on disk. The numbers must never change, and 0 is unused. */
 export const RECORD_TYPES: readonly (RecordType | null)[] = [
   null,
   'RECEIVED',
@@ -62,7 +60,7 @@ export const RECORD_TYPES: readonly (RecordType | null)[] = [
   'FIRED',
 ]
 
-/** The record of a type's number and its JSON body, or null where it is none. */
+/** Builds a journal record from its type number and JSON body. Returns null if either is invalid. */
 export const readRecord = (number: number, body: unknown): JournalRecord | null => {
   const type = RECORD_TYPES[number]
   if (type === null || type === undefined) return null

@@ -1,12 +1,12 @@
 /**
- * Sizes that are tried at once: a lost packet only shows by waiting, so few rounds count more than few
- * packets.
+ * The number of packet sizes probed in parallel. A lost packet is only detected by a timeout, so fewer rounds
+ * matter more than fewer packets.
  */
 const AT_ONCE = 16
 
 /**
- * The largest size that passes, from `least`, which is known to, up to `most`; what is smaller than one that
- * passes is taken to pass too.
+ * Finds the largest packet size between `min` and `max` that gets through. Assumes that `min` passes, and
+ * that any size below a passing size also passes.
  */
 export const largestPassing = async (
   passes: (size: number) => Promise<boolean>,

@@ -1,7 +1,4 @@
-/**
- * The word of a list that differs from `word` by at most two letters (added, dropped, changed or swapped
- * ends), or null.
- */
+/** Returns the entry of `words` closest to `word`, or null if none is within an edit distance of two. */
 export const nearestWord = (word: string, words: readonly string[]): string | null => {
   const ranked = words
     .map((one) => ({ one, far: distance(word.toLowerCase(), one.toLowerCase()) }))

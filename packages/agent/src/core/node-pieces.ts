@@ -1,8 +1,8 @@
 import { NODES_LIMITS, type NodeSeen } from '@drover/protocol'
 
 /**
- * Nodes in pieces that each fit into one message, in the same order and at least one piece; null where they
- * are too many for one reading.
+ * Splits a node list, in order, into chunks that each fit in one message. Returns at least one chunk, or null
+ * if the list needs more chunks than the limit allows.
  */
 export const nodePieces = (
   nodes: readonly NodeSeen[],
@@ -29,8 +29,8 @@ export const nodePieces = (
 }
 
 /**
- * The most that a node takes as JSON in UTF-8, with the comma after it: three bytes where a character is not
- * ASCII.
+ * Returns an upper bound on a node's size as UTF-8 JSON, including the trailing comma. Each non-ASCII
+ * character counts as three bytes.
  */
 const bytesOf = (node: NodeSeen): number => {
   const text = JSON.stringify(node)

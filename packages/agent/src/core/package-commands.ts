@@ -1,11 +1,15 @@
 import { PACKAGE_SETS, type PackageManager, type PackageSet } from '@drover/protocol'
 
-/** What installs packages without a question; what comes `before` may fail, as one dead source makes it. */
+/**
+ * Commands that install OS packages non-interactively. The `before` commands are allowed to fail, because one
+ * unreachable repository makes them fail.
+ */
 export type PackageCommands = { readonly before: readonly string[]; readonly install: readonly string[] }
 
 const COMMANDS: Readonly<Record<PackageManager, PackageCommands>> = {
   'apt-get': {
-    // The first finishes what a power cut has interrupted; the lock is that of unattended upgrades.
+    // `dpkg --configure -a` finishes an install interrupted by a power cut. The lock timeout waits for
+    // unattended-upgrades.
     before: ['/usr/bin/dpkg --configure -a', '/usr/bin/apt-get update'],
     install: [
       'install',
@@ -21,10 +25,10 @@ const COMMANDS: Readonly<Record<PackageManager, PackageCommands>> = {
   zypper: { before: [], install: ['--non-interactive', 'install'] },
 }
 
-/** The package managers, in the order in which a host is searched for them. */
+/** The supported package managers, in detection order. */
 export const PACKAGE_MANAGERS = Object.keys(COMMANDS) as readonly PackageManager[]
 
-/** The commands for the packages of an add-on. */
+/** Returns the commands that install the OS packages an add-on needs. */
 export const packageCommands = (manager: PackageManager, set: PackageSet): PackageCommands => {
   const { before, install } = COMMANDS[manager]
   return { before, install: [`/usr/bin/${manager}`, ...install, ...PACKAGE_SETS[set].packages[manager]] }

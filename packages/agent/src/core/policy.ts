@@ -9,10 +9,10 @@ const PolicySchema = z.strictObject({
   allow_types: z.array(z.string()).optional(),
   deny_types: z.array(z.string()).optional(),
 })
-/** The host's own policy file, which binds the coordinator. */
+/** The host's local policy, which limits the steps that the coordinator may run there. */
 export type Policy = z.infer<typeof PolicySchema>
 
-/** A policy that was read, none at all, or a file that cannot be relied on (then nothing is changed). */
+/** The result of reading the policy file. A `broken` file blocks every step that changes the host. */
 export type PolicyFile =
   | { readonly is: 'none' }
   | { readonly is: 'policy'; readonly policy: Policy }
@@ -26,8 +26,8 @@ const unknownName = ({ allow_types = [], deny_types = [], classes = {} }: Policy
 }
 
 /**
- * Reads /etc/drover/policy.json. A kind or class that does not exist breaks it: a typing error must not allow
- * anything.
+ * Validates the contents of /etc/drover/policy.json. An unknown step kind or class marks the file as broken,
+ * so that a typo can't allow anything.
  */
 export const readPolicy = (value: unknown): PolicyFile => {
   const read = PolicySchema.safeParse(value)
@@ -40,9 +40,9 @@ export const readPolicy = (value: unknown): PolicyFile => {
   return why === null ? { is: 'policy', policy: read.data } : { is: 'broken', why }
 }
 
-/** Why a step may not run. */
+/** The reason that a step is not allowed to run. */
 export type Denial = { readonly code: ErrorCode; readonly message: string }
-/** What is to be judged: a step, and whether the veto file is there. */
+/** The input to a policy check: the step, the policy file, and whether the VETO file exists. */
 export type Asked = {
   readonly kind: string
   readonly class: StepClass
@@ -59,8 +59,8 @@ const policyDenial = (asked: Asked, policy: Policy): string | null => {
 }
 
 /**
- * Null where the step may run. Any value of a class but `allow` denies; a broken file and VETO stop all but
- * `observe`.
+ * Returns why a step is denied, or null if it may run. Any class value other than `allow` denies. A broken
+ * policy file or a VETO file blocks every class except `observe`.
  */
 export const judge = (asked: Asked): Denial | null => {
   const changes = asked.class !== 'observe'

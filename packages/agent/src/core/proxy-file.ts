@@ -1,11 +1,14 @@
 import { type Proxies, proxiesIn } from '@drover/protocol'
 
-/** Where the proxies are that a host was installed with; only root reads it, since they may have logins. */
+/**
+ * The file that stores the proxy settings given at install time. Only root can read it, because proxy URLs
+ * may contain credentials.
+ */
 export const PROXY_FILE = '/etc/drover/proxy.env'
 
 const LINE = /^\s*(?:export\s+)?(\w+)\s*=\s*(.*?)\s*$/
 
-/** Reads lines like `HTTPS_PROXY=http://proxy.example:3128`, as systemd and shells have them. */
+/** Parses lines such as `HTTPS_PROXY=http://proxy.example:3128`, in systemd or shell syntax. */
 export const readProxyFile = (text: string): Proxies =>
   proxiesIn(
     Object.fromEntries(

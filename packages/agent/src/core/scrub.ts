@@ -1,27 +1,26 @@
 const MASK = '[secret]'
 
-/** Names after which a secret stands in settings, flags, JSON and connection strings. */
+/** Key names that precede a secret in config files, flags, JSON and connection strings. */
 const NAMED =
   '(?:token|password|passwd|secret[-_]?(?:access[-_]?)?key|access[-_]?key(?:[-_]?id)?|client-(?:key|certificate)-data)'
 
 /**
- * Forms of secrets that are masked wherever they stand, with what is put there: those of k3s, of its
- * datastores and S3, and Drover's own. A log can be one line of many kB: where a form begins is bound to what
- * stands before it, or its length is, so that the time goes with the length of the text.
+ * Patterns for k3s, datastore, S3 and Drover secrets, each with its replacement. A log line can be many kB
+ * long, so each pattern is anchored by its context or bounded in length to keep matching linear.
  */
 const FORMS: readonly (readonly [form: RegExp, mask: string])[] = [
   [/K10[0-9a-f]{20,64}(?:::[^\s"'\\]*)?/g, MASK],
   [/\b[a-z0-9]{6}\.[a-z0-9]{16}\b/g, MASK],
   [/\bdrv[a-z]1_[a-z2-7_]{8,}/g, MASK],
-  [/(?<![\w-])eyJ[\w-]{8,}\.[\w-]{8,}(?:\.[\w-]*)?/g, MASK], // the token of a service account
+  [/(?<![\w-])eyJ[\w-]{8,}\.[\w-]{8,}(?:\.[\w-]*)?/g, MASK], // A service account token.
   [/-----BEGIN [A-Z0-9 ]+-----[\s\S]*?(?:-----END [A-Z0-9 ]+-----|$)/g, MASK],
   [/\b(bearer|basic)\s+[A-Za-z0-9._~+/=-]{8,}/gi, `$1 ${MASK}`],
-  // mysql://user:password@tcp(…), and the same without a scheme, as MySQL's driver writes it
+  // A MySQL DSN such as mysql://user:password@tcp(…). The MySQL driver also prints it without the scheme.
   [/(:\/\/[^\s:/@"']{0,128}:)[^\s@"']{1,512}(?=@)/g, `$1${MASK}`],
   [/(?<![^\s"'=(])([^\s:/@"']{1,128}:)[^\s/@"']{1,512}(?=@(?:tcp|unix)\()/g, `$1${MASK}`],
-  // how k3s logs a new key of its Secrets: its name, then the key
+  // k3s logs a new secrets-encryption key as its name followed by the key itself.
   [/(secrets-encryption key:\s{1,4}\[\{[^\s{}"']{1,128}\s)[^\s{}"']+/g, `$1${MASK}`],
-  // NAME=value, "name":"value", with or without quotes, escaped or not
+  // NAME=value or "name":"value", with plain quotes, escaped quotes or no quotes.
   [new RegExp(String.raw`(${NAMED}["']?\s?[=:]\s?["'])(?:\\.|[^"'\\])+`, 'gi'), `$1${MASK}`],
   [new RegExp(String.raw`(${NAMED}(?:\\["'])?\s?[=:]\s?\\["'])[^"'\\]+`, 'gi'), `$1${MASK}`],
   [new RegExp(String.raw`(${NAMED}=)[^\s"'\\,;&]+`, 'gi'), `$1${MASK}`],
@@ -29,7 +28,7 @@ const FORMS: readonly (readonly [form: RegExp, mask: string])[] = [
   [new RegExp(String.raw`(\b${NAMED}:\s+)[^\s"']{8,}`, 'gi'), `$1${MASK}`],
 ]
 
-/** A text for people with everything masked that looks like a secret, and every one of the given secrets. */
+/** Masks the given secrets, and anything that looks like a secret, in text that will be shown to users. */
 export const scrub = (text: string, secrets: readonly string[]): string => {
   const known = secrets.filter((secret) => secret.length >= 4).toSorted((a, b) => b.length - a.length)
   const without = known.reduce((rest, secret) => rest.replaceAll(secret, MASK), text)

@@ -1,7 +1,9 @@
-/** Bytes of a MiB. */
+/** The number of bytes in a MiB. */
 export const MIB = 1_048_576
 
-/** Says, for people, that a folder has less space than is needed (both in bytes); null where it has enough. */
+/**
+ * Returns a message if a folder has less free space than needed (both in bytes), or null if it has enough.
+ */
 export const tooLittleSpace = (
   folder: string,
   { free, need }: { readonly free: number; readonly need: number },

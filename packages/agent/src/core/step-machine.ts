@@ -1,10 +1,10 @@
 import type { ErrorCode, Json } from '@drover/protocol'
 import type { JournalRecord, RecordType, Undone } from './journal-record.ts'
 
-/** Why a step is being given up. */
+/** The reason that a step failed. */
 export type Failure = { readonly code: ErrorCode; readonly message: string; readonly evidence: string }
 
-/** Where an order's step stands by its journal; each state holds only what exists in it. */
+/** The state of an order's step, derived from its journal. */
 export type StepState =
   | { readonly at: 'empty' }
   | { readonly at: 'received' }
@@ -26,12 +26,18 @@ export type StepState =
   | { readonly at: 'undone'; readonly failure: Failure; readonly undone: Undone }
   | { readonly at: 'ended'; readonly end: End; readonly acknowledged: boolean }
 
-/** What was true before the first change (never noted a second time), and how often the change was begun. */
+/**
+ * The notes taken before a step's first change (never retaken), and the number of times that apply was
+ * started.
+ */
 export type Began = { readonly notes: Json; readonly times: number }
-/** A record that ends an order. */
+/** The journal record that ends an order. */
 export type End = Extract<JournalRecord, { type: 'DONE' | 'FAILED' | 'REFUSED' }>
 
-/** The next verb of a step. `check` is asked first after every restart: the host knows, the journal does not. */
+/**
+ * The next phase of a step to execute. After a restart `check` runs first, because only the host itself shows
+ * whether an interrupted change took effect.
+ */
 export type Verb =
   | { readonly verb: 'check' }
   | { readonly verb: 'begin'; readonly notes: Json | null }
@@ -42,7 +48,9 @@ export type Verb =
   | { readonly verb: 'give-up'; readonly failure: Failure; readonly undone: Undone }
   | { readonly verb: 'stop'; readonly end: End }
 
-/** After so many begun changes in one attempt the step is undone instead of begun again. */
+/**
+ * If apply is started this many times within one order attempt, the step is rolled back instead of retried.
+ */
 export const MOST_BEGINNINGS = 5
 
 const beganOf = (state: StepState): Began | null => {
@@ -65,7 +73,7 @@ type Advances = { readonly [T in RecordType]: (state: StepState, record: Of<T>) 
 
 const ended = (_state: StepState, end: End): StepState => ({ at: 'ended', end, acknowledged: false })
 
-/** The failure, and why it could not be undone where that failed too. */
+/** Appends the rollback error, if there is one, to the failure message. */
 const withUndo = (failure: Failure, why: string): Failure =>
   why === '' ? failure : { ...failure, message: `${failure.message}; the rollback failed: ${why}` }
 
@@ -99,13 +107,13 @@ const ADVANCES: Advances = {
   REFUSED: ended,
 }
 
-/** The state after one more record; a record that cannot follow leaves the state as it is. */
+/** Applies one journal record to the step state. A record that is invalid in the current state is ignored. */
 export const advance = (state: StepState, record: JournalRecord): StepState => {
   const next = ADVANCES[record.type] as (state: StepState, record: JournalRecord) => StepState
   return next(state, record)
 }
 
-/** The state that a journal's records say. */
+/** Replays a journal's records to get the step state. */
 export const stateOf = (records: readonly JournalRecord[]): StepState =>
   records.reduce<StepState>(advance, { at: 'empty' })
 
@@ -135,7 +143,7 @@ const afterCheck = (state: Extract<StepState, { at: 'checked' }>): Verb => {
 type Middle = Extract<StepState, { at: 'checked' | 'applying' | 'applied' }>
 const isMiddle = (state: StepState): state is Middle => ['checked', 'applying', 'applied'].includes(state.at)
 
-/** The verb that follows what has just been written, where this process has done it itself. */
+/** Returns the next phase when this process wrote the last journal record itself. */
 const following = (state: Middle): Verb => {
   if (state.at === 'checked') return afterCheck(state)
   return state.at === 'applying'
@@ -144,8 +152,8 @@ const following = (state: Middle): Verb => {
 }
 
 /**
- * The next verb. `resumed`: the state was read from disk and nothing has been done since, so that what it
- * says of the host may no longer hold: everything but an end or an undo is asked of the host again.
+ * Returns the next phase of a step. `resumed` means that the state was just loaded from disk and may no
+ * longer match the host, so a step that is neither finishing nor rolling back is checked again.
  */
 export const nextVerb = (state: StepState, resumed: boolean): Verb => {
   if (isMiddle(state)) return resumed ? { verb: 'check' } : following(state)

@@ -6,29 +6,31 @@ import { TABLE_ACCEPT } from '../core/parse/table.ts'
 import { parseVoterConditions } from '../core/parse/voter-conditions.ts'
 import { createWithGiven } from './read-given.ts'
 
-/** Rows of a table bring the metadata of each node along unless they are asked not to: some kB each. */
+/** Without includeObject=None, each Table row carries several kB of Node metadata. */
 const NODES_PATH = '/api/v1/nodes?includeObject=None'
-/** Servers with etcd alone, whole: a table does not hold their conditions. */
+/** Full objects of the etcd servers only, because a Table doesn't include conditions. */
 const VOTERS_PATH = '/api/v1/nodes?labelSelector=node-role.kubernetes.io%2Fetcd%3Dtrue'
 /**
- * Nodes that Drover has drained, which a table does not tell either: asked now and then, and always while any
- * is cordoned.
+ * The Nodes that Drover has drained, which a Table doesn't show. Queried periodically, and on every poll
+ * while any Node is cordoned.
  */
 const DRAINED_PATH = `${NODES_PATH}&labelSelector=${encodeURIComponent(DRAINED_LABEL)}`
-/** k3s itself looks at the condition so often. */
+/** Matches the interval at which k3s updates the EtcdIsVoter condition. */
 const VOTERS_LAST_MS = 15_000
 const LIMIT_MS = 2_000
 const LIMIT_BYTES = 8_388_608
 
-/** Where a server's API is and where k3s keeps the credentials of its administrator. */
+/** The URL of a server's Kubernetes API, and the folder with k3s's admin credentials. */
 export type ClusterSource = { readonly url: string; readonly tls: string }
 
-/** What a server's API says: whether /readyz answered ok, and the nodes by name (null where it does not say). */
+/**
+ * Whether the API server's /readyz succeeded, and its Nodes sorted by name (null if they couldn't be listed).
+ */
 export type ClusterReading = { readonly ready: boolean; readonly nodes: readonly NodeSeen[] | null }
 
 /**
- * What the API server of this host says, or null where it does not answer within 2 s or its certificate is
- * not the cluster's. `isAnew`: nothing of it is taken over from a look before.
+ * Queries this host's API server. Returns null if it doesn't respond within 2 s or its certificate isn't the
+ * cluster's. `refresh` bypasses cached values.
  */
 export type ReadCluster = (isAnew?: boolean) => Promise<ClusterReading | null>
 
@@ -36,8 +38,8 @@ type Credentials = { readonly ca: Buffer; readonly cert: Buffer; readonly key: B
 type Answer = { readonly status: number; readonly body: string }
 
 /**
- * Reads /readyz and the nodes by the client certificate of k3s's administrator; one connection is kept for
- * the next time.
+ * Creates a reader for /readyz and the Node list that uses k3s's admin client certificate and reuses one
+ * connection.
  */
 export const createReadCluster = (source: ClusterSource): ReadCluster => {
   let agent: Agent | null = null
@@ -49,7 +51,7 @@ export const createReadCluster = (source: ClusterSource): ReadCluster => {
   return async (isAnew = false) => {
     const credentials = await readCredentials(source.tls)
     if (credentials === null) return null
-    // Made at the first use: a host that is no server need not load HTTP.
+    // Created on first use, so that hosts that aren't servers needn't load HTTP.
     const kept = (agent ??= new Agent({ keepAlive: true, maxSockets: 1, timeout: 60_000 }))
     const get = (path: string, accept: string): Promise<Answer | null> =>
       ask({ url: source.url + path, accept, credentials, agent: kept })
@@ -76,7 +78,7 @@ export const createReadCluster = (source: ClusterSource): ReadCluster => {
 const listIn = (answer: Answer | null): readonly NodeSeen[] | null =>
   answer?.status === 200 ? parseNodeList(answer.body) : null
 
-/** All nodes, with those that Drover has drained; null where either is not known. */
+/** Lists all Nodes and flags those that Drover has drained. Returns null if either query fails. */
 const listNodes = async (
   get: (path: string) => Promise<Answer | null>,
   isDue: boolean,

@@ -3,12 +3,12 @@ import type { HostReader } from '../host/host.ts'
 import { FACT_READERS, type FactReaders } from './readers/index.ts'
 import type { ClusterReading, ReadCluster } from './read-cluster.ts'
 
-/** What one look at this host found; `cluster` only on a server whose API answers. */
+/** The result of one poll of this host. `cluster` is set only on a server whose API responds. */
 export type HostReading = { readonly facts: ToldFacts; readonly cluster: ClusterReading | null }
 
 /**
- * What reading facts needs; `readers` stand in for those of the table, where something resident knows more
- * than one look shows.
+ * Dependencies for reading host facts. `readers` overrides the default readers, for example with the resident
+ * agent's stateful ones.
  */
 export type FactsTools = {
   readonly host: HostReader
@@ -17,12 +17,12 @@ export type FactsTools = {
   readonly monotonic?: () => number
 }
 
-/** Reads the facts of this host; `isAnew`: none of them is taken over from the reading before. */
+/** Reads this host's facts. `refresh` bypasses the cache. */
 export type ReadFacts = (isAnew: boolean) => Promise<HostReading>
 
 /**
- * For how long, in ms, a fact is taken over where facts are read at a quicker pace: most looks start a
- * program. The etcd member and the CA are what joins go by, and are always looked at.
+ * How long a fact is cached, because most reads spawn a process. The etcd member and the CA are never cached,
+ * because joins depend on them.
  */
 const LASTS_MS = 1_000
 const LASTS: Partial<Record<OwnFactName, number>> = {
@@ -38,8 +38,8 @@ const LASTS: Partial<Record<OwnFactName, number>> = {
 type Kept = { readonly at: number; readonly value: unknown }
 
 /**
- * What this host's files and systemd say, and on a server what its API says; made to be called every few
- * seconds, or several times in one.
+ * Creates a caching reader of this host's facts, from its files, systemd and (on a server) the Kubernetes
+ * API. It can be called several times a second.
  */
 export const createReadFacts = ({
   host,
@@ -75,7 +75,7 @@ export const createReadFacts = ({
   }
 }
 
-/** One look at everything. */
+/** Reads all of this host's facts once, without caching. */
 export const readFacts = (tools: FactsTools): Promise<HostReading> => createReadFacts(tools)(true)
 
 const mayAnswer = ({ k3s }: ToldFacts): boolean =>

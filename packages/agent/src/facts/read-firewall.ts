@@ -5,18 +5,18 @@ import type { InCharge } from '../host/firewall/read-in-charge.ts'
 import { readSshPorts, readSshSessions } from '../host/read/ssh-sessions.ts'
 import type { HostReader } from '../host/host.ts'
 
-/** Reads how the firewall of this host stands. */
+/** Reads the state of this host's firewall. */
 export type ReadFirewall = () => Promise<FirewallFact>
 
-/** What this agent tells where there is nothing to tell. */
+/** The firewall fact of a host with no rules. */
 const NOTHING: FirewallFact = { ...NO_FIREWALL, outside: true }
 
-/** What a look at the firewall found, and by which backend. */
+/** The observed firewall state and the backend that reported it. */
 export type FirewallSeen = { readonly backend: string; readonly state: FirewallState }
 
 /**
- * What reading needs: the host, how often the rules were put back, a clock that never goes back (ms), and how
- * to look (null: no backend).
+ * Dependencies for reading the firewall: the host, a count of rule repairs, a monotonic clock in ms, and an
+ * optional observer that returns null if there is no backend.
  */
 export type FirewallTools = {
   readonly host: HostReader
@@ -25,12 +25,11 @@ export type FirewallTools = {
   readonly see?: () => Promise<FirewallSeen | null>
 }
 
-/** How long the ports of sshd stay known, in ms. */
 const PORTS_AFTER = 300_000
 
 /**
- * Reads which SSH sessions are open; none where that cannot be told, for the step that tries rules asks on
- * its own.
+ * Creates a reader of open SSH sessions. It returns none on error, which is safe because the firewall trial
+ * step does its own check.
  */
 const rememberPorts = ({ host, monotonic }: FirewallTools): (() => Promise<FirewallFact['ssh']>) => {
   let known: { readonly at: number; readonly ports: readonly number[] } | null = null
@@ -43,14 +42,17 @@ const rememberPorts = ({ host, monotonic }: FirewallTools): (() => Promise<Firew
 }
 
 /**
- * How long it stays known who else is in charge, in ms: to ask takes some programs. A person who turns one
- * off looks again soon, unless it stands beside our rules.
+ * How long to cache which other firewall is active, because detection runs several programs. The time is
+ * short while one blocks Drover's rules, because the operator may be about to disable it.
  */
 const ASK_AFTER = { settled: 300_000, inTheWay: 15_000 } as const
 
 type Others = Pick<FirewallFact, 'inCharge' | 'frontEnd' | 'replaced'>
 
-/** For how many ms an answer holds. While a step turns one off, the note is there before it is off. */
+/**
+ * Returns how long the cached result stays valid. While a step disables a front end, the `replaced` marker
+ * appears before the front end is off, so nothing is cached.
+ */
 const lastsFor = (known: Others, replaced: Others['replaced'], isGuarded: boolean): number => {
   const hasFrontEnd = known.frontEnd !== undefined
   if (known.replaced !== replaced || (replaced !== undefined && hasFrontEnd)) return 0
@@ -58,8 +60,8 @@ const lastsFor = (known: Others, replaced: Others['replaced'], isGuarded: boolea
 }
 
 /**
- * Reads who else is in charge. Where it cannot be asked what was known stays; before rules are tried, the
- * step asks on its own and goes by its answer alone.
+ * Creates a reader that detects other active firewalls and keeps the last result on error. The firewall trial
+ * step does its own check and doesn't rely on this.
  */
 const rememberOthers = ({ host, monotonic }: FirewallTools): ((isGuarded: boolean) => Promise<Others>) => {
   let known: { readonly at: number; readonly others: Others } | null = null
@@ -79,15 +81,15 @@ const othersOf = (found: InCharge | null, replaced: Others['replaced']): Others 
   ...(replaced === undefined ? {} : { replaced }),
 })
 
-/** Looks at the firewall of a host. */
+/** Reads a host's firewall state. Returns null if it has no firewall backend. */
 export const seeFirewall = async (host: HostReader): Promise<FirewallSeen | null> => {
   const backend = await host.firewall.backend()
   return backend === null ? null : { backend, state: await host.firewall.state() }
 }
 
 /**
- * True where files that go with rules of ours are on the host: from before they are first in force until they
- * are removed.
+ * Returns true if any of Drover's firewall files exist. They are written before the rules first apply, and
+ * stay until the rules are removed.
  */
 const hasTraces = async (host: HostReader): Promise<boolean> => {
   for (const path of [FIREWALL_AT.active, FIREWALL_AT.revert, FIREWALL_AT.unitFile])
@@ -107,15 +109,14 @@ const wordsOf = (error: unknown): string => {
 }
 
 /**
- * Builds the reader; it is made to be called every few seconds, so it remembers for a while who else is in
- * charge. It never fails: what cannot be read is told as that, so that it neither counts as no firewall nor
- * keeps the other facts back.
+ * Creates a caching reader of the firewall fact, to be called every few seconds. It never throws. A read
+ * error is reported in the fact, so that it isn't mistaken for "no firewall" and doesn't block other facts.
  */
 export const createReadFirewall = (tools: FirewallTools): ReadFirewall => {
   const { host, repairs, see = () => seeFirewall(host) } = tools
   const [sessions, readOthers] = [rememberPorts(tools), rememberOthers(tools)]
   const read = async (): Promise<FirewallFact> => {
-    const seen = await see() // first of all: to look is also to put the rules back
+    const seen = await see() // Observing must come first, because it also repairs the rules.
     const others = await readOthers((seen?.state.active ?? null) !== null)
     if (seen === null)
       return {

@@ -2,19 +2,22 @@ import { GIVEN_KEY, type NodeSeen } from '@drover/protocol'
 import { parseGivenPage } from '../core/parse/given-list.ts'
 
 /**
- * Only Nodes that Drover has given something, whole, since a table tells neither labels nor taints; some at a
- * time, since each takes some kB.
+ * Lists only Nodes with Drover-managed labels or taints. Full objects are needed because a Table omits both,
+ * and they are paged because each is several kB.
  */
 const GIVEN_PATH = `/api/v1/nodes?labelSelector=${encodeURIComponent(GIVEN_KEY)}&limit=50`
-/** How long a look lasts, for each page that it took. */
+/** How long the result is cached, per page fetched. */
 const LASTS_MS = 15_000
-/** How long a look that failed is not tried again. */
+/** How long to wait after a failed query. */
 const AGAIN_MS = 2_000
 
-/** Asks the API server for a path; the body of a good answer, else null. */
+/** Fetches a path from the API server. Resolves with the body on success, and null otherwise. */
 export type GetBody = (path: string) => Promise<string | null>
 
-/** Adds to each Node what Drover gave it; without that where the API server has never told. */
+/**
+ * Adds each Node's Drover-managed labels and taints. Leaves the Nodes unchanged if those have never been read
+ * successfully.
+ */
 export type WithGiven = (
   get: GetBody,
   nodes: readonly NodeSeen[],
@@ -38,7 +41,10 @@ const look = async (get: GetBody): Promise<Looked | null> => {
   return { given, pages }
 }
 
-/** Looks now and then, and always after a step; meanwhile, and where a look fails, the last one holds. */
+/**
+ * Creates a function that adds managed labels to Nodes from a cache, refreshed periodically and after each
+ * step. If a refresh fails, the previous result is used.
+ */
 export const createWithGiven = (): WithGiven => {
   let known: ReadonlyMap<string, readonly string[]> | null = null
   let until = Number.NEGATIVE_INFINITY
@@ -49,7 +55,7 @@ export const createWithGiven = (): WithGiven => {
       until = performance.now() + (looked === null ? AGAIN_MS : looked.pages * LASTS_MS)
     }
     if (known === null) return nodes
-    // Who is gone and comes back is another Node.
+    // Forget deleted Nodes, because one that returns under the same name is a new Node.
     const there = new Map(nodes.map(({ name }) => [name, known?.get(name) ?? []]))
     known = there
     return nodes.map((node) => ({ ...node, given: [...(there.get(node.name) ?? [])] }))

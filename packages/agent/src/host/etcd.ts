@@ -8,55 +8,54 @@ import type { Loopback, LoopbackAnswer, LoopbackRequest } from './loopback.ts'
 import { first, type Part } from './part.ts'
 import { type AbsolutePath, absolutePath } from './path.ts'
 
-/** A copy of what this host's etcd member holds, to which new file; `onBytes`: how much of it is there. */
+/** A request to save a snapshot of this host's etcd member to a new file. `onBytes` reports progress. */
 export type MemberCopy = { readonly to: AbsolutePath; readonly onBytes: (bytes: number) => void }
 
-/** What this host's member of etcd says; null where it does not answer within 2 s. */
+/** Read-only queries to this host's etcd member. They return null if it doesn't respond within 2 s. */
 export type EtcdReader = {
-  /** What the member says of itself, voter or learner. */
+  /** Returns the member's status, whether it is a voter or a learner. */
   readonly status: () => Promise<EtcdStatus | null>
-  /** The members as this one sees them; a learner never answers. */
+  /** Returns this member's view of the member list. Learners don't serve it. */
   readonly members: () => Promise<readonly ListedMember[] | null>
-  /** Whether the member says that it is healthy; false too where it does not answer. */
+  /** Returns true if the member reports itself healthy, and false if it doesn't or is unreachable. */
   readonly isHealthy: () => Promise<boolean>
   /**
-   * How many keys begin with a prefix, at a revision (0: now); null too where the member has forgotten the
-   * revision.
+   * Counts the keys with a prefix at a revision (0 for the latest). Also returns null if that revision was
+   * compacted.
    */
   readonly count: (prefix: string, revision: number) => Promise<number | null>
-  /** The revision at which a key was made; null too where there is no such key (any more). */
+  /** Returns the revision at which a key was created. Also returns null if the key doesn't exist. */
   readonly madeAt: (key: string) => Promise<number | null>
   /**
-   * Counts the objects of Kubernetes. `agreed`: only once this member has all that its leader had when it was
-   * asked, so that an answer shows that it does not lag; without, as far as this member is. Waits up to 5 s.
+   * Counts Kubernetes objects, waiting up to 5 s. A `linearizable` read succeeds only once this member has
+   * caught up with the leader, which proves that it isn't lagging. Otherwise local data is used.
    */
   readonly countObjects: (agreed: boolean) => Promise<EtcdCount | null>
-  /** Whether another member answers at its peer URL within a second, as it answers its peers. */
+  /** Returns true if another member responds at its peer URL within one second. */
   readonly hears: (peer: string) => Promise<boolean>
 }
 
-/** The member of etcd, which may be asked to change who belongs to it. */
+/** Access to this host's etcd member, including membership changes and snapshots. */
 export type EtcdWriter = EtcdReader & {
-  /** Has the learner of this id (decimal text) vote; what etcd answers, null where nothing does in time. */
+  /** Promotes the learner with this decimal ID to a voter. Returns etcd's response, or null on timeout. */
   readonly promote: (id: string) => Promise<LoopbackAnswer | null>
-  /** Has the member of this id (decimal text) taken out; what etcd answers, null where nothing does in time. */
+  /** Removes the member with this decimal ID. Returns etcd's response, or null on timeout. */
   readonly remove: (id: string) => Promise<LoopbackAnswer | null>
   /**
-   * Has the member give a copy of itself, as it is at one moment, to a new, durable file of our own (0600),
-   * and checks the SHA-256 that etcd puts at its end. Resolves with its bytes; throws DroverError etcd.copy,
-   * snapshot.damaged or step.space.
+   * Saves a point-in-time snapshot to a new, durable file (0600) and verifies etcd's trailing SHA-256.
+   * Resolves with its size in bytes. Throws DroverError etcd.copy, snapshot.damaged or step.space.
    */
   readonly copy: (copy: MemberCopy) => Promise<number>
 }
 
-/** `host.etcd` */
+/** The mutating methods of `host.etcd`. */
 export const ETCD: Part<EtcdReader, EtcdWriter> = { promote: first, remove: first, copy: ({ to }) => to }
 
 const TLS = `${K3S.data}/server/tls/etcd`
 const LIMIT_MS = 2_000
-/** An answer that the leader has to agree to; slow disks take their time. */
+/** The timeout for reads that the leader must confirm, which slow disks can delay. */
 const AGREED_MS = 5_000
-/** What the keys of all objects of Kubernetes begin with. */
+/** The key prefix of all Kubernetes objects. */
 const OBJECTS = '/registry/'
 
 const gateway = (path: string, wanted: object, timeoutMs = LIMIT_MS): LoopbackRequest => ({
@@ -68,13 +67,16 @@ const gateway = (path: string, wanted: object, timeoutMs = LIMIT_MS): LoopbackRe
   body: JSON.stringify(wanted),
 })
 
-/** The request that changes a member: for a host's own changes alone, as it is one. */
+/**
+ * Builds the request that promotes or removes an etcd member. It changes state, so only a host writer may
+ * send it.
+ */
 export const memberRequest = (how: 'promote' | 'remove', id: string): LoopbackRequest =>
   gateway(`/v3/cluster/member/${how}`, { ID: id })
 
 /**
- * The request for a copy of what the member holds, which comes as lines: for a host's own change alone, as
- * only a file can take it.
+ * The request for an etcd snapshot, which is streamed as lines. Only a host writer may send it, because the
+ * result goes to a file.
  */
 export const SNAPSHOT: LoopbackRequest = gateway('/v3/maintenance/snapshot', {})
 
@@ -85,14 +87,14 @@ const HEALTH: LoopbackRequest = {
 
 const encoded = (text: string): string => Buffer.from(text).toString('base64')
 
-/** All keys that begin with a prefix, which ends with no byte 255. */
+/** Builds the key range for a prefix. The prefix must not end in byte 255. */
 const beginningWith = (prefix: string): object => {
   const bytes = Buffer.from(prefix)
   const end = bytes.with(-1, (bytes.at(-1) ?? 0) + 1)
   return { key: encoded(prefix), range_end: Buffer.from(end).toString('base64') }
 }
 
-/** Asks this host's member over its own addresses. */
+/** Creates a reader that queries this host's etcd member over loopback. */
 export const etcdBy = (ask: Loopback): Omit<EtcdReader, 'hears'> => {
   const answered = async <T>(request: LoopbackRequest, parse: (text: string) => T): Promise<T | null> => {
     const answer = await ask(request)

@@ -1,7 +1,7 @@
 import { first, type Part } from './part.ts'
 import type { AbsolutePath } from './path.ts'
 
-/** What lies at a path itself; links are not followed. Sizes in bytes, times in ms since 1970. */
+/** File metadata, without following symlinks. `modifiedMs` is Unix time. */
 export type FileStat = {
   readonly kind: 'file' | 'folder' | 'link' | 'other'
   readonly mode: number
@@ -10,22 +10,22 @@ export type FileStat = {
   readonly modifiedMs: number
 }
 
-/** Files and folders, as they are. */
+/** Read-only access to a host's files and folders. */
 export type FilesReader = {
   /**
-   * The bytes of a regular file of at most `maxBytes` (default 1 MiB); null where there is none. Throws where
-   * it is larger.
+   * Reads a regular file, or returns null if it doesn't exist. Throws if it exceeds `maxBytes` (default 1
+   * MiB).
    */
   readonly read: (path: AbsolutePath, maxBytes?: number) => Promise<Uint8Array | null>
-  /** The text of a regular file of at most 1 MiB. */
+  /** Reads a regular file of at most 1 MiB as text. */
   readonly text: (path: AbsolutePath) => Promise<string | null>
-  /** Whether anything lies at a path; a link counts, wherever it leads. */
+  /** Returns true if a path exists. A dangling symlink counts. */
   readonly has: (path: AbsolutePath) => Promise<boolean>
   readonly stat: (path: AbsolutePath) => Promise<FileStat | null>
-  /** Names in a folder, sorted; null where there is none. */
+  /** Returns a folder's entry names, sorted, or null if the folder doesn't exist. */
   readonly list: (path: AbsolutePath) => Promise<readonly string[] | null>
   readonly readLink: (path: AbsolutePath) => Promise<string | null>
-  /** Where a path leads once every link on the way is followed; null where nothing is there. */
+  /** Resolves all symlinks in a path. Returns null if it doesn't exist. */
   readonly realPath: (path: AbsolutePath) => Promise<AbsolutePath | null>
   /** SHA-256 of a regular file as hex. */
   readonly sha256: (path: AbsolutePath) => Promise<string | null>
@@ -33,39 +33,39 @@ export type FilesReader = {
   readonly freeBytes: (path: AbsolutePath) => Promise<number>
 }
 
-/** Files and folders that may be changed; each change is durable when it resolves. */
+/** Read and write access to a host's files. Each change is durable once its promise resolves. */
 export type FilesWriter = FilesReader & {
   /**
-   * Writes a file whole: temporary name in the same folder, fsync, rename, fsync of the folder. Makes missing
-   * folders (0755).
+   * Writes a file atomically: temporary file in the same folder, fsync, rename, then fsync of the folder.
+   * Creates missing folders (0755).
    */
   readonly write: (path: AbsolutePath, content: string | Uint8Array, mode: number) => Promise<void>
   readonly makeFolder: (path: AbsolutePath, mode: number) => Promise<void>
-  /** Removes a file or link; an absent one is fine. */
+  /** Removes a file or symlink, if it exists. */
   readonly remove: (path: AbsolutePath) => Promise<void>
-  /** Removes a folder where it is empty; false where it is not (or is none). */
+  /** Removes a folder if it is empty. Returns false if it isn't empty or isn't a folder. */
   readonly removeEmpty: (path: AbsolutePath) => Promise<boolean>
   /**
-   * Removes a folder with all below; follows no link and never enters another file system. Throws where that
-   * leaves something.
+   * Removes a folder recursively, without following symlinks or crossing file systems. Throws if anything
+   * remains.
    */
   readonly removeTree: (path: AbsolutePath) => Promise<void>
   readonly rename: (from: AbsolutePath, to: AbsolutePath) => Promise<void>
   readonly symlink: (target: string, path: AbsolutePath) => Promise<void>
   readonly setMode: (path: AbsolutePath, mode: number) => Promise<void>
   /**
-   * A second, durable copy of a regular file with mode, owner and times: a hard link where possible, else a
-   * copy; replaces `to`.
+   * Duplicates a regular file durably with its mode, owner and times, as a hard link if possible. Replaces
+   * `to`.
    */
   readonly duplicate: (from: AbsolutePath, to: AbsolutePath) => Promise<void>
   /**
-   * A new, durable file of our own (0600) with the bytes of one that may be somebody else's, never a second
-   * name of it; replaces `to`.
+   * Copies a file's contents to a new, durable file (0600) owned by the agent. It never hard-links, because
+   * the source may belong to another user. Replaces `to`.
    */
   readonly copy: (from: AbsolutePath, to: AbsolutePath) => Promise<void>
 }
 
-/** `host.files` */
+/** The mutating methods of `host.files`. */
 export const FILES: Part<FilesReader, FilesWriter> = {
   write: first,
   makeFolder: first,

@@ -14,48 +14,60 @@ import {
 import { type InCharge, readInCharge } from './firewall/read-in-charge.ts'
 import type { PartsReader, PartsWriter } from './parts.ts'
 
-/** The rules of Drover on this host, whatever carries them out here. */
+/** Read-only access to Drover's firewall rules on this host, independent of the backend. */
 export type FirewallReader = {
-  /** The name of what carries rules out here; null where the host has nothing that could. */
+  /** Returns the name of the firewall backend, or null if the host has none. */
   readonly backend: () => Promise<string | null>
-  /** What is in force now. Throws DroverError firewall.backend where nothing carries rules out. */
+  /** Returns the rules currently in effect. Throws DroverError firewall.backend if there is no backend. */
   readonly state: () => Promise<FirewallState>
-  /** What is kept on disk for the next boot; null: nothing. */
+  /** Returns the ruleset saved for the next boot, or null. */
   readonly kept: () => Promise<Ruleset | null>
-  /** Who else decides what comes in; null where nobody does. Runs some programs: about 50 ms. */
+  /**
+   * Detects another firewall that filters inbound traffic, or returns null. Runs several programs and takes
+   * about 50 ms.
+   */
   readonly inCharge: () => Promise<InCharge | null>
-  /** The front end that Drover has turned off; null: none. */
+  /** Returns the front end (ufw or firewalld) that Drover disabled, or null. */
   readonly replaced: () => Promise<FrontEndName | null>
-  /** Whether a front end keeps out what these rules let in, or has rules of Drover's that they don't need. */
+  /**
+   * Returns `lacking` if a front end blocks traffic that these rules allow, or `surplus` if it has Drover
+   * rules that are no longer needed.
+   */
   readonly compare: (rulesets: readonly Ruleset[]) => Promise<'lacking' | 'surplus' | null>
 }
 
-/** Rules that may be changed; throws as `state` does. */
+/**
+ * Read and write access to Drover's firewall rules. Throws DroverError firewall.backend if there is no
+ * backend.
+ */
 export type FirewallWriter = FirewallReader & {
-  /** Puts rules in force for a while: unless they are committed, the host goes back by itself. */
+  /** Applies rules for a trial period. The host rolls them back automatically unless they are committed. */
   readonly stage: (wanted: Staging) => Promise<void>
-  /** Keeps what is staged (or in force) for good: on disk first, then in the kernel. */
+  /** Makes the staged or active rules permanent, first on disk and then in the kernel. */
   readonly commit: (ruleset: Ruleset) => Promise<void>
-  /** Changes the members of what is in force, on disk first. */
+  /** Updates the member addresses of the active rules, on disk first. */
   readonly setMembers: (members: Members) => Promise<void>
   /**
-   * Puts in force what is kept on disk, or nothing where nothing is; what is staged ends by it, its timer
-   * does not.
+   * Loads the saved rules, or removes all rules if none are saved. This ends a trial but leaves its rollback
+   * timer running.
    */
   readonly restore: () => Promise<void>
-  /** Stops the timer of a stage; none is fine. */
+  /** Stops the trial's rollback timer, if there is one. */
   readonly disarm: () => Promise<void>
-  /** Has the front ends let through what is in force or on trial, beside whatever they do. */
+  /** Adds front end rules that allow the active and staged traffic, without removing any. */
   readonly open: () => Promise<void>
-  /** The same, and nothing else of Drover's stays in them. */
+  /** Like `open`, but also removes Drover's front end rules that are no longer needed. */
   readonly align: () => Promise<void>
-  /** Turns a front end off, or on again. */
+  /** Enables or disables a front end. */
   readonly turn: (name: FrontEndName, to: 'on' | 'off') => Promise<void>
-  /** Takes all of it away, and turns on what it replaced; names what was there. */
+  /**
+   * Removes all of Drover's firewall setup and re-enables the front end that it replaced. Returns what was
+   * removed.
+   */
   readonly remove: () => Promise<readonly string[]>
 }
 
-/** The first backend that the host has what it takes for; null: none. */
+/** Returns the first firewall backend that the host supports, or null. */
 const backendOn = async (host: PartsReader): Promise<FirewallBackend | null> => {
   for (const backend of BACKENDS) if (await backend.isThere(host)) return backend
   return null
@@ -81,8 +93,8 @@ const remove = async (host: PartsWriter): Promise<readonly string[]> => {
 }
 
 /**
- * The firewall of a host, by what its other parts can do. A front end is opened before the rules that need
- * it, and closed after them.
+ * Builds a host's firewall on top of its other subsystems. Front ends are opened before the rules that need
+ * them are applied, and closed afterwards.
  */
 export const firewallOf = (parts: PartsWriter): FirewallWriter => {
   const align = async (): Promise<void> => alignFrontEnds(parts, await inForce(parts))

@@ -1,29 +1,29 @@
 import type { SysctlName } from '@drover/protocol'
 import { first, type Part } from './part.ts'
 
-/** A process: its executable's path (empty where it cannot be read) and its parent. */
+/** A process on the host. `exe` is empty if the executable's path can't be read. */
 export type HostProcess = {
   readonly pid: number
   readonly parent: number
   readonly exe: string
   readonly cgroup: string
-  /** It has processes of its own to see, as those in a container have. */
+  /** True if the process is in its own PID namespace, as in a container. */
   readonly contained?: true
 }
 
-/** What the kernel shows of processes and mounts. */
+/** Read-only access to the host's processes and mounts. */
 export type KernelReader = {
   readonly processes: () => Promise<readonly HostProcess[]>
   /** Mount points, in the order in which they were mounted. */
   readonly mounts: () => Promise<readonly string[]>
 }
 
-/** What the kernel may be told. */
+/** Access to the host's kernel, including killing processes and setting sysctls. */
 export type KernelWriter = KernelReader & {
   readonly kill: (pid: number) => Promise<void>
-  /** Gives a value to the running kernel. Throws DroverError sysctl.refused where it does not take it. */
+  /** Sets a sysctl in the running kernel. Throws DroverError sysctl.refused if the kernel rejects it. */
   readonly setSysctl: (name: SysctlName, value: number) => Promise<void>
 }
 
-/** `host.kernel` */
+/** The mutating methods of `host.kernel`. */
 export const KERNEL: Part<KernelReader, KernelWriter> = { kill: String, setSysctl: first }

@@ -5,36 +5,42 @@ import { type Part } from './part.ts'
 import { absolutePath } from './path.ts'
 import type { RunResult } from './tools.ts'
 
-/** A Node as this host's API server knows it; `isMarked`: Drover has drained it for an upgrade. */
+/**
+ * A Node's cordon state according to this host's API server. `isDrained` means that Drover drained it for an
+ * upgrade.
+ */
 export type NodeNow = { readonly is: 'absent' | 'open' | 'cordoned'; readonly isMarked: boolean }
 
 /**
- * As whom the API is asked, with k3s's own certificates below its data folder, and by which port: agents have
- * a way to it at 6444.
+ * The k3s client certificate and local port to use for the Kubernetes API. Agent nodes reach the API on port
+ * 6444.
  */
 export type Asker = { readonly who: 'admin' | 'kubelet'; readonly port: 6443 | 6444 }
 
-/** The host's own kubelet as the one that asks. */
+/** Returns the API identity of this host's kubelet. */
 export const asKubelet = (role: Role): Asker => ({ who: 'kubelet', port: role === 'server' ? 6443 : 6444 })
 
-/** By which the kubelet signs in; it names its Node. */
+/** The kubelet's client certificate, which contains the Node name. */
 export const KUBELET_CERTIFICATE = absolutePath(`${K3S.data}/agent/client-kubelet.crt`)
 
-/** What Kubernetes says on this host. */
+/** Read-only access to Kubernetes from this host. */
 export type KubeReader = {
-  /** Looks something up in the API, as a table where `isTable`; null where nothing answers within 5 s. */
+  /**
+   * Sends a GET request to the API, asking for a Table if `isTable`. Returns null if there is no response
+   * within 5 s.
+   */
   readonly look: (by: Asker, path: `/${string}`, isTable?: boolean) => Promise<LoopbackAnswer | null>
-  /** What the API server answers to its administrator; null where nothing answers within 5 s. */
+  /** Sends a GET request to the API as the cluster admin. Returns null if there is no response within 5 s. */
   readonly ask: (path: '/readyz' | '/version' | `/api/v1/nodes/${string}`) => Promise<LoopbackAnswer | null>
-  /** Looks at the Node of a name; null where the API server does not say. */
+  /** Returns a Node's cordon state, or null if the API request fails. */
   readonly node: (name: string) => Promise<NodeNow | null>
-  /** Whether the kubelet says within 2 s that it is healthy. */
+  /** Returns true if the kubelet reports healthy within 2 s. */
   readonly isKubeletHealthy: () => Promise<boolean>
 }
 
 /**
- * A change of what all servers of a cluster share, or without a body how it stands; `token`: the server token
- * that k3s takes now.
+ * A k3s supervisor request that changes the cluster-wide token or encryption config, or reads its status if
+ * there is no body. `token` is the current server token.
  */
 export type SharedChange = {
   readonly path: '/v1-k3s/token' | '/v1-k3s/encrypt/config' | '/v1-k3s/encrypt/status'
@@ -42,15 +48,15 @@ export type SharedChange = {
   readonly token: string
 }
 
-/** Kubernetes, which may be told what to do. */
+/** Read and write access to Kubernetes from this host. */
 export type KubeWriter = KubeReader & {
-  /** Runs the kubectl of the k3s on this host, as its administrator, for at most so many ms. */
+  /** Runs this host's k3s kubectl as the cluster admin, with a timeout. */
   readonly kubectl: (args: readonly string[], timeoutMs: number) => Promise<RunResult>
-  /** Has k3s change what it keeps in the datastore for all servers; null where it doesn't answer in time. */
+  /** Asks k3s to change cluster-wide data in the datastore. Returns null on timeout. */
   readonly changeShared: (change: SharedChange) => Promise<LoopbackAnswer | null>
 }
 
-/** `host.kube` */
+/** The mutating methods of `host.kube`. */
 export const KUBE: Part<KubeReader, KubeWriter> = {
   kubectl: ([verb = '']) => verb,
   changeShared: ({ path }) => path,
@@ -72,7 +78,7 @@ const AS_KUBELET = {
   timeoutMs: 5000,
 } as const
 
-/** The request for such a change; only what may change a host sends it. */
+/** Builds the HTTP request for a k3s supervisor call. Only a host writer may send it. */
 export const sharedRequest = ({ path, body, token }: SharedChange): LoopbackRequest => ({
   url: `https://127.0.0.1:6443${path}`,
   ca: AS_ADMIN.ca,
@@ -81,7 +87,7 @@ export const sharedRequest = ({ path, body, token }: SharedChange): LoopbackRequ
   ...(body === undefined ? {} : { method: 'PUT', body: JSON.stringify(body) }),
 })
 
-/** In bytes: some hundred pods with their metadata. */
+/** Enough for several hundred pods with their metadata. */
 const LONGEST_LIST = 4_194_304
 
 const HEALTHZ = { url: 'http://127.0.0.1:10248/healthz', timeoutMs: 2000 } as const
@@ -95,7 +101,7 @@ const nodeIn = (answer: LoopbackAnswer | null): NodeNow | null => {
   return { is, isMarked: MARK.test(answer.body) }
 }
 
-/** Asks API server and kubelet over this host's own addresses. */
+/** Creates a reader that queries the API server and the kubelet over loopback. */
 export const kubeBy = (loopback: Loopback): KubeReader => {
   const ask: KubeReader['ask'] = (path) => loopback({ ...AS_ADMIN, url: `https://127.0.0.1:6443${path}` })
   return {

@@ -2,23 +2,29 @@ import type { FilesReader } from './files.ts'
 import type { AbsolutePath } from './path.ts'
 import type { ReadTool, ToolsReader } from './tools.ts'
 
-/** What a program printed line by line: `stopped` where its reader had enough, or the time was up. */
+/**
+ * How reading a program's output ended: `whole` at its end, `enough` when the caller stopped, or `late` on
+ * timeout.
+ */
 export type LinesRead = { readonly end: 'whole' | 'enough' | 'late'; readonly stderr: string }
 
-/** Where the lines of logs come from, however long those are: no more is held than one line. */
+/** Streaming access to logs of any size. Only one line is held in memory at a time. */
 export type LogSources = Pick<ToolsReader, 'read'> &
   Pick<FilesReader, 'list'> & {
-    /** Runs a program and gives each line that it prints to `take`, until that answers false. */
+    /** Runs a program and passes each output line to `take`, until `take` returns false. */
     readonly lines: (
       tool: ReadTool,
       args: readonly string[],
       take: (line: string) => boolean,
     ) => Promise<LinesRead>
-    /** The last bytes of a file as text, from a whole line on; null where there is none. */
+    /**
+     * Reads the last bytes of a file as text, starting at a line boundary. Returns null if the file doesn't
+     * exist.
+     */
     readonly tail: (
       path: AbsolutePath,
       bytes: number,
     ) => Promise<{ readonly text: string; readonly isWhole: boolean } | null>
-    /** Whether the journal outlives a boot. */
+    /** Returns true if the systemd journal persists across reboots. */
     readonly keepsJournal: () => boolean
   }

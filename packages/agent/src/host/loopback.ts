@@ -1,27 +1,26 @@
 import type { AbsolutePath } from './path.ts'
 
 /**
- * One request to this host itself: GET, or POST of JSON where there is a body, unless another method is
- * named. Certificate files are paths, read at the time of the call; `basic`: a user with its password.
+ * An HTTP request to this host. The method defaults to GET, or POST if there is a JSON body. Certificate
+ * paths are read at call time, and `basic` is `user:password`.
  */
 export type LoopbackRequest = {
   readonly url: string
   readonly ca?: AbsolutePath
   readonly cert?: AbsolutePath
   readonly key?: AbsolutePath
-  /** From the first byte sent to the last one received. */
+  /** The total time from the first byte sent to the last byte received. */
   readonly timeoutMs: number
   readonly body?: string
-  /** The form of the answer that is asked for; absent: as it comes. */
+  /** The Accept header, if any. */
   readonly accept?: string
-  /** Where the body of the answer is cut; absent: at 64 KiB. */
+  /** The size at which the response body is truncated. Defaults to 64 KiB. */
   readonly maxBytes?: number
   readonly method?: 'PUT'
   readonly basic?: string
 }
 
-/** What this host itself answers. */
 export type LoopbackAnswer = { readonly status: number; readonly body: string }
 
-/** Asks this host itself; null where nothing answers whole in time. */
+/** Sends an HTTP request to this host. Returns null if no complete response arrives in time. */
 export type Loopback = (asked: LoopbackRequest) => Promise<LoopbackAnswer | null>

@@ -4,8 +4,8 @@ import type { Part } from './part.ts'
 import type { AbsolutePath } from './path.ts'
 
 /**
- * Where a copy goes: the coordinator's URL for it, the SHA-256 of its public key info in base64, and what
- * lets the host in.
+ * The destination of a backup upload: the coordinator's URL, the base64 SHA-256 of its public key info, and
+ * the Authorization header.
  */
 export type UploadTarget = {
   readonly url: string
@@ -14,8 +14,8 @@ export type UploadTarget = {
 }
 
 /**
- * A download: where from, where to, and what it may be. `pin` is the SHA-256 of the server's public key info
- * in base64; `authorization` goes to a pinned server alone.
+ * A file download. `pin` is the base64 SHA-256 of the server's public key info, and `authorization` is only
+ * sent to a pinned server.
  */
 export type Download = {
   readonly url: string
@@ -24,13 +24,13 @@ export type Download = {
   readonly pin: string | null
   readonly authorization?: string
   readonly onBytes: (bytes: number, total: number | null) => void
-  /** Told what is waited for where the origin is busy. */
+  /** Called with a status message while waiting for a busy server. */
   readonly onBusy?: (said: string) => void
 }
 
 /**
- * A file that goes to the coordinator, sealed frame by frame; `onBytes`: how much of the sealed copy is
- * there.
+ * A file to upload to the coordinator, encrypted frame by frame. `onBytes` reports how much of the encrypted
+ * backup has arrived.
  */
 export type Upload = UploadTarget & {
   readonly from: AbsolutePath
@@ -38,29 +38,28 @@ export type Upload = UploadTarget & {
   readonly onBytes: (bytes: number, total: number) => void
 }
 
-/** What others have of this host's files. */
+/** Read-only queries about this host's uploads. */
 export type NetReader = {
   /**
-   * How much of a copy the coordinator has. Throws DroverError copy.unreached, or what the coordinator
-   * answers.
+   * Returns how much of a backup the coordinator has received. Throws DroverError copy.unreached, or the
+   * coordinator's error.
    */
   readonly uploaded: (target: UploadTarget) => Promise<CopyStanding>
 }
 
-/** Files that come from others, and go to them. */
+/** File downloads and uploads. */
 export type NetWriter = NetReader & {
   /**
-   * Fetches over HTTP(S) to a new file; throws DroverError binary.origin. Resolves with size and SHA-256 of
-   * what was written.
+   * Downloads over HTTP(S) to a new file and resolves with its size and SHA-256. Throws DroverError
+   * binary.origin.
    */
   readonly download: (download: Download) => Promise<{ readonly bytes: number; readonly sha256: string }>
   /**
-   * Brings a file to the coordinator, from where what is there of it ends; resolves with the bytes sent once
-   * all is there. A cut is got over some times. Throws DroverError copy.unreached, or what the coordinator
-   * answers.
+   * Uploads a file to the coordinator, resuming a partial upload and retrying a few times after a dropped
+   * connection. Resolves with the bytes sent. Throws DroverError copy.unreached, or the coordinator's error.
    */
   readonly upload: (upload: Upload) => Promise<{ readonly sent: number }>
 }
 
-/** `host.net` */
+/** The mutating methods of `host.net`. */
 export const NET: Part<NetReader, NetWriter> = { download: ({ to }) => to, upload: ({ from }) => from }

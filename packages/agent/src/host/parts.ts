@@ -9,8 +9,8 @@ import { TOOLS } from './tools.ts'
 import { UNITS } from './units.ts'
 
 /**
- * What every kind of host brings: a real one, a folder, a simulated one. A new part is a file that says what
- * of it may be looked at and what may be changed, and a line here.
+ * The subsystems that every host implementation provides, whether real, folder-backed or simulated. To add
+ * one, define its reader and writer in a new file and list it here.
  */
 export const PARTS = {
   files: FILES,
@@ -26,12 +26,12 @@ export const PARTS = {
 type Parts = typeof PARTS
 
 type Patience = {
-  /** Resolves after so many ms, or at once where the step has been aborted. */
+  /** Waits for `ms`, or resolves immediately if the step was aborted. */
   readonly pause: (ms: number) => Promise<void>
 }
 
-/** The parts, as far as they may be looked at. */
+/** Read-only access to all host subsystems, without the firewall that is built on them. */
 export type PartsReader = Patience & { readonly [P in keyof Parts]: ReaderOf<Parts[P]> }
 
-/** The parts whole: nothing else changes a host. */
+/** Read and write access to all host subsystems. Every change to a host goes through this interface. */
 export type PartsWriter = Patience & { readonly [P in keyof Parts]: WriterOf<Parts[P]> }

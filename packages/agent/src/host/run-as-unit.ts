@@ -1,17 +1,20 @@
 import { DroverError } from '@drover/protocol'
 import type { ToolsWriter } from './tools.ts'
 
-/** A command that systemd runs as a unit of its own, and so outlives whoever asks for it. */
+/** A command that systemd runs as a transient unit, so that it outlives the caller. */
 export type UnitRun = {
   readonly unit: string
-  /** Options of systemd-run beside those that every such unit has. */
+  /** Extra options for systemd-run. */
   readonly options?: readonly string[]
   /** Properties of the unit, each `Name=value`. */
   readonly properties: readonly string[]
   readonly command: readonly string[]
 }
 
-/** Resolves when the command has begun. Throws DroverError step.tool where systemd does not start it. */
+/**
+ * Starts a command as a transient systemd unit and resolves once it is running. Throws DroverError step.tool
+ * if systemd can't start it.
+ */
 export const runAsUnit = async (
   tools: Pick<ToolsWriter, 'change'>,
   { unit, options = [], properties, command }: UnitRun,

@@ -1,12 +1,11 @@
 import { DroverError } from '@drover/protocol'
 import type { ToolsWriter } from './tools.ts'
 
-/** What a command gets beside its words. */
 type Given = { readonly env?: Readonly<Record<string, string>>; readonly stdin?: string }
 
 /**
- * Runs a command to its end as a unit of its own, outside the sandbox of whoever asks; gives what it printed.
- * Throws DroverError step.tool where it fails.
+ * Runs a command to completion as a transient unit, outside the caller's sandbox, and returns its stdout.
+ * Throws DroverError step.tool if it fails.
  */
 export const runUnconfined = async (
   tools: Pick<ToolsWriter, 'change'>,

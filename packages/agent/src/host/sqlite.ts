@@ -2,29 +2,28 @@ import type { Part } from './part.ts'
 import type { AbsolutePath } from './path.ts'
 
 /**
- * A copy of an SQLite database that may be in use: from where, to which new file, and a query of one number
- * that is asked of the copy.
+ * A request to copy an SQLite database that may be in use. `count` is a query for one number, run on the
+ * copy.
  */
 export type DatabaseCopy = { readonly from: AbsolutePath; readonly to: AbsolutePath; readonly count: string }
 
-/** Databases of SQLite, in which k3s keeps its objects where it has no etcd. */
+/** Read-only access to the SQLite databases that k3s uses when it has no etcd. */
 export type SqliteReader = {
   /**
-   * The keys of Kubernetes' objects in a datastore of kine that nobody writes to, the oldest first. Throws
-   * DroverError snapshot.damaged.
+   * Returns the Kubernetes object keys in an idle kine database, oldest first. Throws DroverError
+   * snapshot.damaged.
    */
   readonly objectKeys: (database: AbsolutePath) => Promise<readonly string[]>
 }
 
-/** Databases that may be copied. */
+/** Access to SQLite databases, including copying them. */
 export type SqliteWriter = SqliteReader & {
   /**
-   * Copies a database as it is at one moment, whoever writes to it meanwhile, to a new, durable file of our
-   * own (0600) that stands alone, and checks the copy. Resolves with what the query counts in it; throws
-   * DroverError snapshot.damaged.
+   * Makes a consistent copy of a live database in a new, durable, self-contained file (0600) and verifies it.
+   * Resolves with the result of the count query. Throws DroverError snapshot.damaged.
    */
   readonly copy: (copy: DatabaseCopy) => Promise<number>
 }
 
-/** `host.sqlite` */
+/** The mutating methods of `host.sqlite`. */
 export const SQLITE: Part<SqliteReader, SqliteWriter> = { copy: ({ to }) => to }

@@ -4,13 +4,10 @@ import type { FilesReader } from './files.ts'
 import { first, type Part } from './part.ts'
 import { type AbsolutePath, absolutePath } from './path.ts'
 
-/**
- * A program of the packet filter as the host has it or, after `k3s/`, as k3s brings it for hosts that have
- * none.
- */
+/** An iptables or nft program. The `k3s/` prefix selects the one that k3s bundles for hosts that lack it. */
 type PacketTool<Does extends string> = `${'' | 'k3s/'}${`${(typeof FRONT_ENDS)[number]}-${Does}` | 'nft'}`
 
-/** Name of a program that only reads; looked up in {@link TOOL_FOLDERS}, run with argv only. */
+/** The name of a read-only program. It is looked up in {@link TOOL_FOLDERS} and run without a shell. */
 export type ReadTool =
   | 'ip'
   | 'systemctl'
@@ -23,15 +20,15 @@ export type ReadTool =
 /** Name of a program that changes the host. */
 export type ChangeTool = 'ip' | 'systemctl' | 'systemd-run' | 'umount' | 'conntrack' | PacketTool<'restore'>
 
-/** Where programs are looked for, first match wins; nothing else is ever run. */
+/** The folders searched for programs, in order. Programs elsewhere are never run. */
 export const TOOL_FOLDERS = ['/usr/sbin', '/usr/bin', '/sbin', '/bin'] as const
 
-/** Where k3s unpacks the programs that it brings; only those that are asked for as `k3s/…` are run. */
+/** The folder where k3s unpacks its bundled programs. It is used only for tools named `k3s/…`. */
 export const K3S_TOOLS = `${K3S.data}/data/current/bin/aux`
 
 /**
- * How a program ended: exit code (null: killed by a signal or a time-out) and both outputs, each capped at
- * 256 KiB head and tail.
+ * A program's exit code (null after a signal or timeout) and output. Each stream is capped at 256 KiB,
+ * keeping its start and end.
  */
 export type RunResult = {
   readonly code: number | null
@@ -40,24 +37,26 @@ export type RunResult = {
   readonly timedOut: boolean
 }
 
-/** Programs of the host that only read. */
+/** Runs read-only programs on the host. */
 export type ToolsReader = {
   readonly has: (tool: ReadTool | ChangeTool) => Promise<boolean>
   readonly read: (tool: ReadTool, args: readonly string[]) => Promise<RunResult>
-  /** Absolute path of a program on the search path of people (also /usr/local), null where there is none. */
+  /**
+   * Finds a program on a typical shell's search path, including /usr/local. Returns null if it isn't there.
+   */
   readonly which: (name: string) => Promise<AbsolutePath | null>
   /** Runs the file with `--version`, at most 60 s. */
   readonly askVersion: (path: AbsolutePath) => Promise<RunResult>
 }
 
-/** Programs that change the host. */
+/** Runs programs on the host, including those that change it. */
 export type ToolsWriter = ToolsReader & {
   readonly change: (tool: ChangeTool, args: readonly string[], stdin?: string) => Promise<RunResult>
 }
 
 const PEOPLES_PATH = ['/usr/local/sbin', '/usr/local/bin', '/usr/sbin', '/usr/bin', '/sbin', '/bin'] as const
 
-/** Looks for a program where people's shells do. */
+/** Creates a `which` function that searches a typical shell's path. */
 export const whichIn =
   (files: Pick<FilesReader, 'has'>): ToolsReader['which'] =>
   async (name) => {
@@ -68,5 +67,5 @@ export const whichIn =
     return null
   }
 
-/** `host.tools` */
+/** The mutating methods of `host.tools`. */
 export const TOOLS: Part<ToolsReader, ToolsWriter> = { change: first }

@@ -1,52 +1,52 @@
 import { first, type Part } from './part.ts'
 
-/** A unit as `systemctl show` tells it. */
+/** A unit's state as reported by `systemctl show`. */
 export type UnitState = {
   readonly load: string
   readonly active: string
   readonly sub: string
   readonly enabled: boolean
   readonly restarts: number
-  /** systemd's id of the present (or last) activation; empty where there was none since boot. */
+  /** systemd's ID for the current or last activation. Empty if the unit hasn't run since boot. */
   readonly invocation: string
   /** The unit file has changed since systemd read it. */
   readonly stale: boolean
 }
 
-/** True for a unit of which nothing runs; one in a state that is not known here may run. */
+/** Returns true if a unit is inactive or failed. A unit in an unknown state may still be running. */
 export const isStopped = ({ active }: Pick<UnitState, 'active'>): boolean =>
   active === 'inactive' || active === 'failed'
 
 /** Lines of a unit's log, oldest first, and the cursor after them. */
 export type LogLines = { readonly lines: readonly string[]; readonly cursor: string }
 
-/** What systemd says of its units; they are services unless their name says otherwise. */
+/** Read-only access to systemd units. A name without a suffix refers to a service. */
 export type UnitsReader = {
   readonly state: (unit: string) => Promise<UnitState>
-  /** The unit's log after a cursor (empty: the last lines). */
+  /** Reads the unit's log after a cursor, or its last lines if the cursor is empty. */
   readonly log: (unit: string, after: string) => Promise<LogLines>
 }
 
 type Ask = (unit: string) => Promise<void>
 
-/** Units that may be started and stopped. */
+/** Access to systemd units, including starting and stopping them. */
 export type UnitsWriter = UnitsReader & {
-  /** Does not wait until it is up. */
+  /** Doesn't wait for the unit to become active. */
   readonly start: Ask
-  /** Does not wait until it is up. */
+  /** Doesn't wait for the unit to become active. */
   readonly restart: Ask
   readonly stop: Ask
   readonly enable: Ask
   readonly disable: Ask
   readonly resetFailed: Ask
-  /** Has systemd read all unit files again. */
+  /** Runs `systemctl daemon-reload`. */
   readonly reload: () => Promise<void>
 }
 
-/** What a unit can be asked to do, as systemctl has it. */
+/** A systemctl verb that acts on one unit. */
 export type UnitVerb = 'start' | 'restart' | 'stop' | 'enable' | 'disable' | 'reset-failed'
 
-/** The changes of one unit, by what carries out a verb of systemctl. */
+/** Builds the per-unit methods of UnitsWriter from a function that runs a systemctl verb. */
 export const verbsBy = (
   ask: (verb: UnitVerb, unit: string) => Promise<void>,
 ): Omit<UnitsWriter, keyof UnitsReader | 'reload'> => ({
@@ -58,7 +58,7 @@ export const verbsBy = (
   resetFailed: (unit) => ask('reset-failed', unit),
 })
 
-/** `host.units` */
+/** The mutating methods of `host.units`. */
 export const UNITS: Part<UnitsReader, UnitsWriter> = {
   start: first,
   restart: first,

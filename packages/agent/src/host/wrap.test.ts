@@ -7,7 +7,7 @@ import { wrapChanges } from './wrap.ts'
 const roots: string[] = []
 afterEach(() => roots.splice(0).forEach(dropRoot))
 
-/** A host whose every change is written down, and is not made where `isVetoed`. */
+/** Returns a host that records every mutation, and blocks it if `isVetoed`. */
 const watched = (isVetoed = false) => {
   const root = newRoot()
   roots.push(root)

@@ -3,18 +3,21 @@ import { PARTS } from './parts.ts'
 
 type Parts = typeof PARTS
 
-/** A change by part and name: `files.write`. */
+/** The qualified name of a mutating host method, such as `files.write`. */
 export type ChangeName = { [P in keyof Parts]: `${P}.${keyof Parts[P] & string}` }[keyof Parts]
 
-/** Called around each change with its name and what it changes (a path, a unit); runs it by calling `go`. */
+/**
+ * Wraps each host mutation. It receives the method's name and target (such as a path or unit), and calls
+ * `proceed` to run it.
+ */
 export type Around = <R>(name: ChangeName, what: string, go: () => Promise<R>) => Promise<R>
 
 type Call = (...args: readonly unknown[]) => Promise<unknown>
 type NameOf = (...args: readonly unknown[]) => string
 
 /**
- * A host whose every change goes through `around`: the veto before each change, and faults and counts in
- * tests.
+ * Returns a host whose mutations all go through `interceptor`. Used for the VETO check before each change,
+ * and for fault injection and counting in tests.
  */
 export const wrapChanges = (host: HostWriter, around: Around): HostWriter => {
   const through = (part: string, calls: object, changes: object): object =>

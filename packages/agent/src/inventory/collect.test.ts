@@ -13,7 +13,7 @@ import { inTime } from './in-time.ts'
 import { readText } from './read-text.ts'
 import { socketOwners } from './socket-owners.ts'
 
-// Reads this machine as it is and changes nothing outside a folder of its own.
+// These tests read the real machine and only write to their own temporary folder.
 describe('the inventory of this machine', () => {
   let folder: string
   let tools: CollectorTools

@@ -3,12 +3,12 @@ import { COLLECTORS } from './collectors/index.ts'
 import type { CollectorTools } from './collector.ts'
 import { type InventoryLine, InventoryLineSchema } from './inventory-line.ts'
 
-/** True for the name of a section. */
+/** Returns true if the name is that of an inventory section. */
 export const isSectionName = (name: string): name is SectionName => Object.hasOwn(INVENTORY_SECTIONS, name)
 
 /**
- * Reads the named sections one after the other (all, where none is named); a section that fails is named with
- * its reason.
+ * Collects the named inventory sections in sequence, or all if none is named. A section that fails is listed
+ * with its error.
  */
 export const collectInventory = async (
   names: readonly SectionName[],

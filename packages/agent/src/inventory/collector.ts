@@ -1,18 +1,24 @@
 import type { Inventory, SectionName } from '@drover/protocol'
 import type { HostReader } from '../host/host.ts'
 
-/** What a collector works with; it runs in a short-lived child, so it may be slow and large, never endless. */
+/**
+ * The dependencies of an inventory collector. Collectors run in a short-lived child process, so they may be
+ * slow and use memory, but must finish.
+ */
 export type CollectorTools = {
   readonly host: Pick<HostReader, 'files' | 'kube' | 'tools' | 'units'>
-  /** Where k3s keeps its data; it need not exist. */
+  /** k3s's data folder, which may not exist. */
   readonly data: string
-  /** Where Drover keeps its state on the host. */
+  /** Drover's state folder on the host. */
   readonly state: string
-  /** Milliseconds since 1970. */
+  /** Returns Unix time in ms. */
   readonly now: () => number
-  /** True where a person asked: measurements that are kept for a day are made anew. */
+  /**
+   * True if the operator requested the inventory. Measurements that are normally cached for a day are then
+   * repeated.
+   */
   readonly fresh: boolean
 }
 
-/** Reads one section; throws where it cannot, and then the other sections still count. */
+/** Collects one inventory section. It throws on failure, which doesn't affect the other sections. */
 export type Collector<S extends SectionName> = (tools: CollectorTools) => Promise<NonNullable<Inventory[S]>>

@@ -1,6 +1,6 @@
 import { access } from 'node:fs/promises'
 
-/** Those of the paths that exist, in their order. */
+/** Returns the given paths that exist, in the same order. */
 export const existing = async (paths: readonly string[]): Promise<ReadonlySet<string>> => {
   const found = await Promise.all(
     paths.map((path) =>

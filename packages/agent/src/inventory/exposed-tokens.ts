@@ -4,7 +4,7 @@ import { yamlTopKeys } from '../core/parse/yaml-keys.ts'
 import { readText } from './read-text.ts'
 import { settingsFiles } from './settings-files.ts'
 
-/** A token in a command line or an environment, and not the name of a file that has one. */
+/** Matches a token in a command line or environment, but not the path of a token file. */
 const TOKEN = /--(?:agent-)?token\b(?!-)|(?:^|[\s'"])-t(?=[\s'"=])|K3S_(?:AGENT_)?TOKEN=['"]?[^\s'"]/m
 
 const hasToken = (path: string, text: string): boolean =>
@@ -17,7 +17,7 @@ const isOpen = async (path: string, bit: number): Promise<boolean> => {
   return found !== null && (found.mode & bit) !== 0
 }
 
-/** Whether any user gets through the folders above a path. */
+/** Returns true if every user can traverse the folders above a path. */
 const isReached = async (path: string): Promise<boolean> => {
   const folder = dirname(path)
   return (await isOpen(folder, 0o001)) && (folder === dirname(folder) || isReached(folder))
@@ -30,8 +30,8 @@ const filesIn = async (folder: string): Promise<readonly string[]> =>
   (await readdir(folder).catch((): string[] => [])).toSorted().map((name) => join(folder, name))
 
 /**
- * The files that every user of the host can read and that hold a token of k3s: of its unit, with what belongs
- * to it, and of its settings.
+ * Finds world-readable files that contain a k3s token among the k3s unit, its drop-ins, and its environment
+ * and config files.
  */
 export const findExposedTokens = async (about: {
   readonly unit: string

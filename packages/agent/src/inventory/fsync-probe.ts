@@ -8,14 +8,14 @@ const FEWEST = 20
 const DAY_MS = 86_400_000
 
 /**
- * A measurement as it is kept: p99 of one 4 KiB write and fsync in microseconds, on which device, when (ms
- * since 1970).
+ * A cached fsync measurement: the p99 of a 4 KiB write plus fsync in microseconds, the device, and the Unix
+ * time in ms.
  */
 export type FsyncResult = { readonly p99Us: number; readonly device: number; readonly at: number }
 
 /**
- * p99 of up to 200 pairs of a 4 KiB write and fsync in a folder, at most 2 s; null where fewer than 20 were
- * done. The file is removed.
+ * Measures the p99 of up to 200 4 KiB writes with fsync in a folder, for at most 2 s. Returns null if fewer
+ * than 20 completed. The probe file is removed afterwards.
  */
 export const probeFsync = async (folder: string): Promise<number | null> => {
   const path = `${folder}/.drover-fsync-probe`
@@ -37,7 +37,7 @@ export const probeFsync = async (folder: string): Promise<number | null> => {
   }
 }
 
-/** The kept result for a device that is less than a day old; null where there is none. */
+/** Returns the cached result for a device if it is less than a day old, and null otherwise. */
 export const readFsyncResult = async (
   path: string,
   wanted: { readonly device: number; readonly now: number },
@@ -53,7 +53,7 @@ export const readFsyncResult = async (
   }
 }
 
-/** Keeps a result for the next time; where it cannot be written the next time measures again. */
+/** Caches an fsync measurement. A write failure is ignored, and the next inventory measures again. */
 export const keepFsyncResult = async (path: string, result: FsyncResult): Promise<void> => {
   const text = `${JSON.stringify(result)}\n`
   await writeFile(`${path}.new`, text, { mode: 0o600 }).then(

@@ -1,18 +1,18 @@
 import { k3sSockets, type Owner, usedPorts } from '../core/inventory/used-ports.ts'
 import type { Socket } from '../core/parse/proc-sockets.ts'
 
-/** The looks at a host that it takes to say who holds a port. */
+/** The host queries needed to find out which process uses a port. */
 export type PortLooks = {
   readonly sockets: () => Promise<readonly Socket[]>
   readonly owners: (inodes: ReadonlySet<string>) => Promise<ReadonlyMap<string, Owner>>
-  /** Whether a k3s that Drover installed runs. */
+  /** Returns true if a k3s that Drover installed is running. */
   readonly ourK3sRuns: () => Promise<boolean>
 }
 
 /**
- * Ports of k3s that something else holds, as {@link usedPorts} names them. Who ends between the looks leaves a
- * socket without an owner, and a k3s of ours that is being stopped would be a stranger: so only what is still
- * open after all looks counts.
+ * Lists the k3s ports that other processes use, formatted by {@link findPortConflicts}. Only sockets that are
+ * still open after all queries count. Otherwise Drover's own k3s, exiting between queries, would look like a
+ * conflict.
  */
 export const heldPorts = async ({ sockets, owners, ourK3sRuns }: PortLooks): Promise<readonly string[]> => {
   const before = k3sSockets(await sockets())

@@ -1,8 +1,8 @@
 import { setTimeout as wait } from 'node:timers/promises'
 
 /**
- * What `ask` answers within `ms`; null where it fails or takes longer. The process that asks ends soon, so
- * nothing is cancelled.
+ * Returns the result of `run`, or null if it throws or takes longer than `ms`. The call isn't cancelled,
+ * because the process exits soon anyway.
  */
 export const inTime = async <T>(ask: () => Promise<T>, ms = 8_000): Promise<T | null> => {
   const stop = new AbortController()

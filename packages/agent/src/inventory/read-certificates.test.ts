@@ -22,7 +22,7 @@ describe('readCertificates', () => {
     mkdirSync(dirname(join(folder, file)), { recursive: true })
     writeFileSync(join(folder, file), text)
   }
-  /** A host with these unit files, of which one is active. */
+  /** Returns a host with these unit files, one of which is active. */
   const toolsOf = (units: readonly string[], active = units[0]): CollectorTools =>
     ({
       data: folder,
@@ -44,7 +44,7 @@ describe('readCertificates', () => {
     folder = mkdtempSync(join(tmpdir(), 'drover-certificates-'))
     put('server/tls/client-admin.crt', leaf)
     put('server/tls/etcd/client.crt', leaf)
-    put('server/tls/client-cloud-controller.crt', leaf) // of a release long ago: nothing uses it
+    put('server/tls/client-cloud-controller.crt', leaf) // Left over from an old k3s release and no longer used.
     put('server/tls/server-ca.crt', authority)
     put('agent/client-kubelet.crt', leaf)
     return () => rmSync(folder, { recursive: true })

@@ -6,7 +6,7 @@ import type { CollectorTools } from './collector.ts'
 import { readText } from './read-text.ts'
 import { servedCertificate } from './served-certificate.ts'
 
-/** A host may have been a server before: files of that life say nothing, so its unit decides. */
+/** The unit determines the role, because a former server still has stale certificate files. */
 const roleOf = async ({ host }: CollectorTools): Promise<Role | null> => {
   const [isServer, isAgent] = await Promise.all(
     (['server', 'agent'] as const).map((role) => host.files.has(absolutePath(unitFileOf(role)))),
@@ -17,12 +17,12 @@ const roleOf = async ({ host }: CollectorTools): Promise<Role | null> => {
   return isAgent === true ? 'agent' : null
 }
 
-/** The first certificate of a file: of a CA with its chain that is the one that signs. */
+/** Parses the first certificate in a file. In a CA chain, that is the signing CA. */
 const firstIn = (text: string | null): X509Certificate | null => {
   try {
     return text === null ? null : new X509Certificate(text)
   } catch {
-    return null // k3s may be writing it
+    return null // k3s may be in the middle of writing the file.
   }
 }
 
@@ -36,7 +36,10 @@ const endsOf = async (data: string, files: readonly string[]): Promise<Record<st
   return Object.fromEntries(read.filter((pair): pair is [string, number] => pair[1] !== null))
 }
 
-/** What port 6443 of a server shows, and whether the CA has signed it that signs now. */
+/**
+ * Returns the expiry of the certificate served on the API port, and whether it was signed by a CA other than
+ * the current one.
+ */
 const servedBy = async (
   data: string,
   port: number,
@@ -47,7 +50,7 @@ const servedBy = async (
   return { served: endOf(shown), ...(isOther ? { isOfOtherCa: true } : {}) }
 }
 
-/** The certificates that the k3s of this host uses. */
+/** Reads the expiry times of the certificates that this host's k3s uses. */
 export const readCertificates = async (tools: CollectorTools, port = 6443): Promise<HostCertificates> => {
   const role = await roleOf(tools)
   if (role === null) return { leaves: {}, authorities: {}, served: null }

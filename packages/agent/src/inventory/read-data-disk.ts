@@ -9,8 +9,8 @@ import { readText } from './read-text.ts'
 import { MIB } from '../core/space.ts'
 
 /**
- * File system, free space and fsync p99 of the disk that k3s's data is or will be on; nothing is created for
- * k3s.
+ * Reads the file system type, free space and fsync p99 of the disk that holds or will hold k3s's data. It
+ * creates no k3s folders.
  */
 export const readDataDisk = async (tools: CollectorTools): Promise<HostStateSection['data']> => {
   const place = await nearest(tools.data)
@@ -23,17 +23,16 @@ export const readDataDisk = async (tools: CollectorTools): Promise<HostStateSect
   }
 }
 
-/** The path itself, or the nearest folder above it that exists, with its device. */
+/** A path, or its nearest existing ancestor, with its device number. */
 export type Place = { readonly path: string; readonly device: number }
 
-/** See {@link Place}. */
 export const nearest = async (path: string): Promise<Place> => {
   const found = await stat(path).catch(() => null)
   if (found !== null) return { path, device: found.dev }
   return path === '/' ? { path, device: 0 } : nearest(dirname(path))
 }
 
-/** Measured in Drover's own folder where that is on the same disk, beside the data otherwise. */
+/** Measures in Drover's own folder if that is on the same disk, and next to k3s's data otherwise. */
 const fsyncOf = async (tools: CollectorTools, place: Place): Promise<number | null> => {
   const own = await nearest(tools.state)
   const result = `${tools.state}/fsync-probe.json`

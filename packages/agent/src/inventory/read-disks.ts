@@ -7,8 +7,8 @@ type Disk = HardwareSection['disks'][number]
 const NO_DISK = /^(?:loop|ram|zram|fd|sr|nbd)\d/
 
 /**
- * Whole disks: blockDevices names all of them (diskLayout knows no virtio disk), diskLayout adds model and
- * kind.
+ * Lists the host's disks, without partitions. blockDevices finds all of them (diskLayout misses virtio
+ * disks), and diskLayout adds the model and type.
  */
 export const readDisks = async (): Promise<Disk[]> => {
   const [devices, layout] = await Promise.all([inTime(blockDevices), inTime(diskLayout)])
@@ -33,7 +33,7 @@ const diskOf = (
   model: (layout?.name ?? device.model).slice(0, 128),
 })
 
-/** A virtio disk reports itself as rotating; what is behind it cannot be seen from inside. */
+/** A virtio disk reports itself as rotational, and the real medium can't be seen from the guest. */
 const typeOf = (
   device: Systeminformation.BlockDevicesData,
   layout: Systeminformation.DiskLayoutData | undefined,

@@ -29,7 +29,7 @@ describe('a k3s that is not from Drover', () => {
     mkdirSync(dirname(join(folder, file)), { recursive: true })
     writeFileSync(join(folder, file), text)
   }
-  /** A host on which this unit is active; `answers` by path of the API. */
+  /** Returns a host on which this unit is active, with API responses keyed by identity, port and path. */
   const toolsOf = (active: string, answers: Readonly<Record<string, string>>): CollectorTools =>
     ({
       data: folder,

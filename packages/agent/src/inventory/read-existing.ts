@@ -16,7 +16,7 @@ import { readText } from './read-text.ts'
 
 const AS_ADMIN = { who: 'admin', port: 6443 } as const
 
-/** The role whose unit runs; null where none does, under the names that k3s's own installer gives them. */
+/** Returns the role whose unit is running, or null. Only the upstream installer's unit names are checked. */
 const runningRole = async ({ host }: CollectorTools): Promise<Role | null> => {
   for (const role of ['server', 'agent'] as const) {
     const { active } = await host.units.state(unitOf(role))
@@ -25,13 +25,17 @@ const runningRole = async ({ host }: CollectorTools): Promise<Role | null> => {
   return null
 }
 
-/** What k3s says at the host's own Node, whose name is in the certificate of its kubelet. */
+/**
+ * Reads the settings that k3s records on this host's Node, whose name comes from the kubelet's certificate.
+ */
 const readSettings = async ({ host, data }: CollectorTools, role: Role): Promise<NodeSettings | null> => {
   const name = nodeNameIn((await readText(`${data}/agent/client-kubelet.crt`)) ?? '')
   return name === null ? null : readRunningSettings(host, role, name)
 }
 
-/** The last certificate of the CA's file is its root: it stays when those before it are renewed. */
+/**
+ * The last certificate in the CA file is the root, which stays the same when the intermediates are renewed.
+ */
 const rootOf = async (data: string): Promise<string | null> => {
   const text = (await readText(`${data}/agent/server-ca.crt`)) ?? ''
   const [last] = text.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g)?.slice(-1) ?? []
@@ -54,19 +58,22 @@ const readPlans = async ({ host }: CollectorTools): Promise<string[]> => {
 
 const RANCHER = ['/etc/systemd/system/rancher-system-agent.service', '/var/lib/rancher/agent']
 
-/** What else changes a k3s: Rancher's agent on the host, and plans of the upgrade controller in the cluster. */
+/**
+ * Lists other tools that manage this k3s: Rancher's agent on the host, and system-upgrade-controller plans in
+ * the cluster.
+ */
 const readManagers = async (tools: CollectorTools, role: Role): Promise<string[]> => {
   const rancher = (await existing(RANCHER)).size > 0 ? ["Rancher's system agent"] : []
   return [...rancher, ...(role === 'server' ? await readPlans(tools) : [])].slice(0, 16)
 }
 
-/** The same of whatever k3s runs on the host; nothing where none does. */
+/** Lists other tools that manage the k3s running on this host. Empty if no k3s is running. */
 export const readRunningManagers = async (tools: CollectorTools): Promise<string[]> => {
   const role = await runningRole(tools)
   return role === null ? [] : readManagers(tools, role)
 }
 
-/** What only a server knows: where it keeps its objects, and the Nodes of its cluster. */
+/** Reads the details that only a server knows: its datastore and the cluster's Nodes. */
 const readServer = async (
   { host, data }: CollectorTools,
   { flags }: NodeSettings,
@@ -89,8 +96,8 @@ const readExposed = async (role: Role): Promise<Pick<ExistingK3s, 'exposed'>> =>
 }
 
 /**
- * The k3s that runs on this host and isn't Drover's, by its own word; null where none runs, or where it
- * doesn't answer.
+ * Describes the unmanaged k3s running on this host, for adoption. Returns null if none is running or it
+ * doesn't respond.
  */
 export const readExisting = async (tools: CollectorTools): Promise<ExistingK3s | null> => {
   const role = await runningRole(tools)
@@ -111,6 +118,6 @@ export const readExisting = async (tools: CollectorTools): Promise<ExistingK3s |
     managers: await readManagers(tools, role),
     ...(role === 'server' ? await readServer(tools, settings) : {}),
   }
-  // One with more flags than are told is left out, and not the whole inventory with it.
+  // If it has more flags than the schema allows, omit it rather than failing the entire inventory.
   return ExistingK3sSchema.safeParse(found).success ? found : null
 }

@@ -5,8 +5,8 @@ import { bios, osInfo, system, type Systeminformation } from 'systeminformation'
 import { inTime } from './in-time.ts'
 
 /**
- * System, BIOS and OS by systeminformation; the architecture is that of the Node that runs, the kernel's name
- * comes without a program.
+ * Reads system, BIOS and OS details with systeminformation. The architecture is that of the running Node.js,
+ * and the kernel release is read without running a program.
  */
 export const readMachine = async (): Promise<Pick<HardwareSection, 'system' | 'bios' | 'os'>> => {
   const [board, firmware, os] = await Promise.all([inTime(system), inTime(bios), inTime(osInfo)])
@@ -31,6 +31,6 @@ const osOf = (os: Systeminformation.OsData | null): HardwareSection['os'] => ({
   hostname: short(hostname()),
 })
 
-/** systeminformation writes a dash for what it does not know. */
+/** systeminformation reports an unknown value as a dash. */
 const short = (text: string | undefined): string =>
   text === undefined || text === '-' ? '' : text.trim().slice(0, 128)

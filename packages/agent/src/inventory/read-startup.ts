@@ -8,7 +8,7 @@ type Startup = Pick<ExistingK3s, 'pending' | 'serviceLosses' | 'serviceOverrides
 
 const bounded = (names: readonly string[]): string[] => names.slice(0, 64).map((name) => name.slice(0, 64))
 
-/** Compares the files that start k3s with the settings that it runs with, and with Drover's unit. */
+/** Compares the files that start k3s with its running settings and with Drover's unit. */
 export const readStartup = async (files: FileSource, role: Role, running: Settings): Promise<Startup> => {
   const [now, next] = await Promise.all([readService(files, role), readAdoptedService(files, role)])
   const { ignored } = parseCommand(argumentsOf(now))

@@ -1,8 +1,8 @@
 import { open } from 'node:fs/promises'
 
 /**
- * The text of a file of /proc, /sys or a configuration folder, at most `limit` bytes of it; null where there
- * is none or it may not be read. Files of /proc have no size, so it is read until it ends.
+ * Reads up to `limit` bytes of a file in /proc, /sys or a config folder. Returns null if it is missing or
+ * unreadable. It reads until EOF, because /proc files report no size.
  */
 export const readText = async (path: string, limit = 1_048_576): Promise<string | null> => {
   const file = await open(path, 'r').catch(() => null)

@@ -1,13 +1,13 @@
 import type { X509Certificate } from 'node:crypto'
 import { connect } from 'node:tls'
 
-/** This host's own API server answers at once, or not at all. */
+/** The local API server responds either immediately or not at all. */
 const LIMIT_MS = 2_000
 
 /**
- * The certificate that a port of this host itself shows; null where none is shown. k3s renews that one apart
- * from its files, so only the port tells which one it uses. Nothing is sent, and an expired one is what
- * people have to hear of: so it need not be trusted.
+ * Returns the TLS certificate served on a local port, or null. k3s renews it separately from its files, so
+ * only the port shows which one is in use. It isn't verified, because no data is sent and an expired
+ * certificate must still be reported.
  */
 export const servedCertificate = (port: number): Promise<X509Certificate | null> =>
   new Promise((resolve) => {

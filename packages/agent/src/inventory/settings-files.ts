@@ -2,7 +2,7 @@ import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { isConfigDropIn } from '../core/k3s/settings/startup.ts'
 
-/** The files that k3s takes its settings from, in the order in which it reads them; some may not be there. */
+/** Lists k3s's config files in the order that it reads them. Some may not exist. */
 export const settingsFiles = async (folder: string): Promise<readonly string[]> => {
   const dropIns = join(folder, 'config.yaml.d')
   const names = await readdir(dropIns).catch((): string[] => [])

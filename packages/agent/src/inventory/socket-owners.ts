@@ -3,15 +3,18 @@ import { basename } from 'node:path'
 import type { Owner } from '../core/inventory/used-ports.ts'
 import { readText } from './read-text.ts'
 
-/** Control groups of our own k3s and of the pods it runs. */
+/** The cgroups of k3s and its pods. */
 const OF_K3S = /\/(?:k3s|k3s-agent)\.service|\/kubepods/
 
-/** The Drover agent answers probes on k3s's ports for some seconds, and gives them back before any step. */
+/**
+ * The Drover agent listens on k3s's ports for a few seconds to answer probes, and releases them before any
+ * step.
+ */
 const OF_AGENT = /\/drover-agent\.service/
 
 /**
- * Who holds each of the sockets (by inode), as far as /proc lets it be seen. `marked`: k3s on this host is
- * Drover's, so what runs in its control groups is ours.
+ * Finds the process that owns each socket inode, as far as /proc shows. If `isManaged`, this host's k3s is
+ * Drover's, so processes in its cgroups count as ours.
  */
 export const socketOwners = async (
   inodes: ReadonlySet<string>,
@@ -36,7 +39,7 @@ const socketsOf = async (pid: string): Promise<readonly string[]> => {
   return targets.flatMap((target) => /^socket:\[(\d+)\]$/.exec(target)?.[1] ?? [])
 }
 
-/** A process may name its threads as it likes, so its program's name comes first. */
+/** Prefer the executable's name, because a process can rename its threads freely. */
 const ownerOf = async (pid: string, marked: boolean): Promise<Owner> => {
   const [program, thread, groups, seen, ours] = await Promise.all([
     readlink(`/proc/${pid}/exe`).catch(() => ''),

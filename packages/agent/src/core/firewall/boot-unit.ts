@@ -2,8 +2,8 @@ import { FIREWALL } from '@drover/protocol'
 import { OURS } from '../k3s/unit.ts'
 
 /**
- * The unit that loads the kept rules at boot, before the network and k3s, and again after nftables.service
- * has flushed everything. Stopping it opens nothing.
+ * Renders the systemd unit that loads the saved firewall rules at boot, before the network and k3s, and again
+ * after nftables.service flushes the ruleset. Stopping the unit leaves the rules in place.
  */
 export const renderBootUnit = (nft: string): string => `${OURS}
 [Unit]

@@ -20,21 +20,21 @@ import {
 
 const armedSet = set(ARMED, { type: 'nf_proto', flags: ['timeout'] })
 
-/** The expression that leads to a generation while the armed elements live. */
+/** The nft expression that jumps to a rule generation until the elements of the `armed` set time out. */
 export const armedGoto = (id: string) => [match(meta('nfproto'), `@${ARMED}`), goTo(chainOf(id))]
 
-/** Makes the table gone, whether or not it was there. */
+/** Commands that delete Drover's nftables table, whether or not it exists. */
 export const dropTable: readonly NftCommand[] = [add(TABLE), remove(TABLE)]
 
-/** The first half of a stage: the new generation is made, and nothing leads to it. */
+/** The first half of staging a ruleset: creates the new rule generation without sending traffic to it. */
 export const prepare = (ruleset: Ruleset): readonly NftCommand[] => [
   add(TABLE),
   ...makeGeneration(canonicalRuleset(ruleset)),
 ]
 
 /**
- * The second half, of the same transaction: new connections go through the new generation for so long, then
- * the kernel itself goes back to the old one (or to none).
+ * The second half of staging, in the same transaction: sends new connections through the new generation for
+ * `windowMs`. The kernel then falls back to the previous generation, or to no filtering if there is none.
  */
 export const arm = (rules: string, active: string | null, windowMs: number): readonly NftCommand[] => {
   const timeout = Math.ceil(windowMs / 1000)
@@ -60,7 +60,7 @@ const dropGeneration = (id: string): readonly NftCommand[] => [
   ...MEMBER_SETS.map(({ prefix }) => remove(set(prefix + id))),
 ]
 
-/** From now on this generation alone, whatever the time; the others go. */
+/** Makes a rule generation permanent and deletes the others. */
 export const keep = (rules: string, others: readonly string[]): readonly NftCommand[] => [
   flush(chain(EDGE.name)),
   add(rule(EDGE.name, [goTo(chainOf(generationOf(rules)))])),
@@ -69,8 +69,8 @@ export const keep = (rules: string, others: readonly string[]): readonly NftComm
 ]
 
 /**
- * The whole table in force, in one transaction, whatever was there before: what is loaded at boot and after a
- * foreign flush.
+ * Replaces the entire table with the given ruleset in one transaction. Used at boot and after another tool
+ * has flushed the rules.
  */
 export const whole = (ruleset: Ruleset): readonly NftCommand[] => {
   const id = generationOf(rulesDigest(ruleset))
@@ -85,8 +85,8 @@ export const whole = (ruleset: Ruleset): readonly NftCommand[] => {
 }
 
 /**
- * Element by element from the members that are to those that shall be; empty where nothing changes. Takes
- * canonical members.
+ * Returns the set element changes that turn the current members into the desired ones, or nothing if they are
+ * equal. Both inputs must be canonical.
  */
 export const changeMembers = (rules: string, from: Members, to: Members): readonly NftCommand[] => {
   const id = generationOf(rules)

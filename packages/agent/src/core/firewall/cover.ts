@@ -17,8 +17,8 @@ const coverFamily = (cidrs: readonly string[], family: 4 | 6, most: number): rea
 }
 
 /**
- * At most so many networks of each family that hold all of these; they themselves where they are few enough.
- * A single address may come with or without its length, and goes without.
+ * Aggregates networks into at most `max` covering CIDRs per address family, leaving them unchanged if they
+ * already fit. Single addresses are accepted with or without a prefix length and returned without one.
  */
 export const cover = (networks: readonly string[], most: number): readonly string[] => {
   const cidrs = networks.map((text) =>

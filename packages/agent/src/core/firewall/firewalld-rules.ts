@@ -1,14 +1,16 @@
 import type { Pass } from './passes.ts'
 
-/** Drover's policies, each with the zone that its packets go to: the host itself, or on through it. */
+/**
+ * Drover's firewalld policies with their egress zones: HOST for traffic to the host, and ANY for forwarded
+ * traffic.
+ */
 export const POLICIES = { drover: 'HOST', 'drover-pods': 'ANY' } as const
-/** See {@link POLICIES}. */
 export type Policy = keyof typeof POLICIES
 
 const accept = (policy: Policy, address: string, conditions: readonly string[]): string =>
   `${policy} rule family="ipv${address.includes(':') ? '6' : '4'}" ${conditions.join(' ')} accept`
 
-/** The rich rules for a pass, each after the name of its policy. */
+/** Returns the firewalld rich rules for an allowance, each prefixed with its policy name. */
 export const firewalldRulesOf = (pass: Pass): readonly string[] => {
   const { from } = pass
   const source = `source address="${from}"`
@@ -24,7 +26,7 @@ export const firewalldRulesOf = (pass: Pass): readonly string[] => {
   )
 }
 
-/** The same of a policy's file, whose elements have the words of a rich rule. */
+/** Parses a firewalld policy XML file into rich rules, each prefixed with the policy name. */
 export const parsePolicy = (policy: Policy, xml: string): readonly string[] =>
   [...xml.matchAll(/<(rule[^]*?)<\/rule>/g)].map(([, rule = '']) => {
     const words = rule

@@ -25,12 +25,15 @@ import {
   set,
 } from './nft.ts'
 
-/** The id of a generation: the beginning of its rules' digest. */
+/**
+ * Returns the ID of a rule generation (one version of the firewall rules), which is a prefix of the rules'
+ * digest.
+ */
 export const generationOf = (rules: string): string => rules.slice(0, 12)
-/** The chain that holds a generation's rules. */
+/** Returns the name of the nftables chain that holds a generation's rules. */
 export const chainOf = (id: string): string => `gen_${id}`
 
-/** The sets of members of a generation, by who is in them and which family. */
+/** The nftables sets that hold a generation's member addresses, by role and address family. */
 export const MEMBER_SETS = [
   { prefix: 'node4_', list: 'nodes', family: 4, type: 'ipv4_addr' },
   { prefix: 'node6_', list: 'nodes', family: 6, type: 'ipv6_addr' },
@@ -42,7 +45,7 @@ const familyOf = (address: string): 4 | 6 => (address.includes(':') ? 6 : 4)
 const IP = { 4: 'ip', 6: 'ip6' } as const
 const FAMILIES = [4, 6] as const
 
-/** The elements that a set of members holds. */
+/** Returns the member addresses that belong in the given nftables set. */
 export const elementsOf = (members: Members, of: (typeof MEMBER_SETS)[number]): readonly string[] =>
   members[of.list].filter((address) => familyOf(address) === of.family)
 
@@ -62,11 +65,14 @@ const portsOf = (all: readonly Ports[]) =>
 const networksOf = (cidrs: readonly string[], family: 4 | 6): readonly string[] =>
   cidrs.filter((cidr) => familyOf(cidr) === family)
 
-/** Outside, anybody could send with the address of a member. */
+/** Excludes the `outside` interfaces, where anyone could spoof a cluster member's address. */
 const inside = ({ outside }: Rules): Expr =>
   outside === undefined ? [] : [match(meta('iifname'), oneOrSet(outside), '!=')]
 
-/** Whom a rule is for: one expression per family, or none where it is for everybody. */
+/**
+ * Returns the source matches for a rule: one expression per address family, or one empty expression if any
+ * source is allowed.
+ */
 const sourcesOf = (admit: Admit, ruleset: Rules, id: string): readonly Expr[] => {
   if (admit.from === 'anyone') return [[]]
   if (admit.from === 'admins') {
@@ -95,16 +101,15 @@ const NEIGHBOURS = [
 ] as const
 const PINGS = { limit: { rate: 50, burst: 5, per: 'second' } } as const
 
-/** By number: names of protocols come from a file that small systems do not have. */
+/** Protocols are given by number, because minimal systems lack the file that defines their names. */
 const IGMP = 2
-/** See {@link IGMP}. */
 export const VRRP = 112
 
 const unguarded = (guarded: readonly string[]) => match(meta('iifname'), oneOrSet([...guarded]), '!=')
 
 /**
- * Ports that are for the admins alone: no pod of this host reaches them from within, as one of another host
- * does not from outside.
+ * Returns the ports open only to admin networks. Pods on this host must not reach them, just as pods on other
+ * hosts can't.
  */
 const adminsAlone = ({ admit }: Rules, proto: Admit['proto']): readonly Ports[] => {
   const of = (isOne: (from: Admit['from']) => boolean): readonly Ports[] =>
@@ -115,7 +120,10 @@ const adminsAlone = ({ admit }: Rules, proto: Admit['proto']): readonly Ports[] 
   )
 }
 
-/** Pods reach their own host without passing a guarded interface. */
+/**
+ * Blocks pods from admin-only ports. This needs its own rules, because pods reach their host without crossing
+ * a guarded interface.
+ */
 const fromPods = (ruleset: Rules): readonly Expr[] =>
   (['tcp', 'udp'] as const).flatMap((proto) => {
     const ports = adminsAlone(ruleset, proto)
@@ -131,8 +139,8 @@ const fromPods = (ruleset: Rules): readonly Expr[] =>
   })
 
 /**
- * What every generation lets in: replies, what does not come from outside, what a network needs to work at
- * all, and pings at a rate.
+ * The rules that every generation starts with. They accept replies, traffic on unguarded interfaces,
+ * essential network protocols, and rate-limited pings.
  */
 const always = (ruleset: Rules): readonly Expr[] => [
   [match({ ct: { key: 'state' } }, ['established', 'related'], 'in'), ACCEPT],
@@ -146,7 +154,7 @@ const always = (ruleset: Rules): readonly Expr[] => [
   [match(field('icmpv6', 'type'), 'echo-request'), PINGS, ACCEPT],
 ]
 
-/** All rules of a canonical ruleset's generation, in order; the last one drops. */
+/** Returns a generation's rules in order, ending with a drop. The ruleset must be canonical. */
 export const rulesOf = (ruleset: Rules, id: string): readonly Expr[] => [
   ...always(ruleset),
   ...FAMILIES.flatMap((family) => {
@@ -169,8 +177,8 @@ export const rulesOf = (ruleset: Rules, id: string): readonly Expr[] => [
 ]
 
 /**
- * Makes a generation whole, or makes what there is of it anew; nothing leads to it yet. Takes a canonical
- * ruleset.
+ * Creates or rebuilds a generation's chain and sets without sending traffic to them. The ruleset must be
+ * canonical.
  */
 export const makeGeneration = (ruleset: Ruleset): readonly NftCommand[] => {
   const id = generationOf(rulesDigest(ruleset))

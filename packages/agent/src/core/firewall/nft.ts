@@ -1,16 +1,19 @@
 import type { Json } from '@drover/protocol'
 
-/** One expression list of a rule, in nft's JSON (libnftables-json(5)). */
+/** The expression list of one nftables rule, in libnftables-json(5) format. */
 export type Expr = readonly Json[]
-/** One command of a transaction, in nft's JSON. */
+/** One command of an nftables transaction, in libnftables-json(5) format. */
 export type NftCommand = Json
 
-/** The table, in every command. */
+/** The fields that identify Drover's table in every command. */
 const AT = { family: 'inet', table: 'drover' } as const
-/** The table itself as an object of nft's JSON. */
+/** Drover's table as an nftables JSON object. */
 export const TABLE = { table: { family: 'inet', name: 'drover' } } as const
 
-/** The base chain: before kube-proxy's and the CNI's DNAT (-100), after conntrack (-200). */
+/**
+ * The base chain. It runs after conntrack (priority -200) and before the DNAT of kube-proxy and the CNI
+ * (-100).
+ */
 export const EDGE = {
   name: 'edge',
   type: 'filter',
@@ -18,48 +21,40 @@ export const EDGE = {
   prio: -110,
   policy: 'accept',
 } as const
-/** The set whose elements time out: while they live, what is staged is in force. */
+/** The name of the set whose elements time out. Staged rules apply only while the set has elements. */
 export const ARMED = 'armed'
 
-/** `add` of anything. */
 export const add = (object: Json): NftCommand => ({ add: object })
-/** `flush` of a set or a chain. */
 export const flush = (object: Json): NftCommand => ({ flush: object })
-/** `delete` of anything. */
 export const remove = (object: Json): NftCommand => ({ delete: object })
 
-/** A chain of the table by name. */
 export const chain = (name: string): Json => ({ chain: { ...AT, name } })
-/** The base chain with its hook. */
+/** The base chain's definition, including its hook. */
 export const edgeChain: Json = { chain: { ...AT, ...EDGE } }
-/** A set of the table. */
 export const set = (name: string, more: Readonly<Record<string, Json>> = {}): Json => ({
   set: { ...AT, name, ...more },
 })
-/** Elements of a set. */
 export const element = (name: string, elem: readonly Json[]): Json => ({ element: { ...AT, name, elem } })
-/** A rule at the end of a chain. */
+/** A rule to append to the named chain. */
 export const rule = (name: string, expr: Expr): Json => ({ rule: { ...AT, chain: name, expr } })
 
-/** `left op right`. */
 export const match = (left: Json, right: Json, op = '=='): Json => ({ match: { op, left, right } })
-/** A field of a header. */
+/** Refers to a field of a packet header. */
 export const field = (protocol: string, name: string): Json => ({ payload: { protocol, field: name } })
-/** A property of a packet that is in no header. */
+/** Refers to packet metadata, such as the input interface. */
 export const meta = (key: string): Json => ({ meta: { key } })
-/** One value as it is, several as an anonymous set. */
+/** Returns a single value unchanged, and several values as an anonymous set. */
 export const oneOrSet = (values: readonly Json[]): Json => {
   const [first, ...more] = values
   return first !== undefined && more.length === 0 ? first : { set: values }
 }
 
-/** Verdicts. */
 export const ACCEPT: Json = { accept: null }
-/** Counted and dropped. */
+/** Counts the packet and drops it. */
 export const DROP: Expr = [{ counter: null }, { drop: null }]
-/** On to another chain, not to come back. */
+/** Jumps to another chain without returning. */
 export const goTo = (target: string): Json => ({ goto: { target } })
 
-/** The text that `nft -j -f` takes: one transaction. */
+/** Serializes commands as one transaction for `nft -j -f`. */
 export const transaction = (commands: readonly NftCommand[]): string =>
   `${JSON.stringify({ nftables: commands })}\n`

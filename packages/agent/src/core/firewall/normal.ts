@@ -5,11 +5,11 @@ type Fields = { readonly [key: string]: Json }
 const isFields = (value: Json | undefined): value is Fields =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
 
-/** A field of an object; undefined for anything else. */
+/** Returns the value at a path in nested JSON objects, or undefined if the path doesn't exist. */
 export const fieldOf = (value: Json | undefined, ...path: readonly string[]): Json | undefined =>
   path.reduce<Json | undefined>((at, key) => (isFields(at) ? at[key] : undefined), value)
 
-/** The items of a list; empty for anything else. */
+/** Returns the value if it is an array, and an empty array otherwise. */
 export const listOf = (value: Json | undefined): readonly Json[] =>
   Array.isArray(value) ? (value as readonly Json[]) : []
 
@@ -24,18 +24,18 @@ const networkOf = (value: Json): readonly string[] => {
 const isName = (value: Json | undefined): value is string =>
   typeof value === 'string' && value.startsWith('@')
 
-/** The values of the right side: one, or those of an anonymous set. */
+/** Returns the values in the right operand of an nft match, which is a single value or an anonymous set. */
 export const valuesOf = (right: Json | undefined): readonly Json[] => {
   const members = fieldOf(right, 'set')
   if (members !== undefined) return listOf(members)
   return right === undefined ? [] : [right]
 }
 
-/** Networks on the right side of an address match, merged. */
+/** Returns the merged CIDRs in the right operand of an nft address match. */
 export const networksIn = (right: Json | undefined): string[] =>
   mergeCidrs(valuesOf(right).flatMap(networkOf))
 
-/** Ports on the right side of a port match, merged. */
+/** Returns the merged ports in the right operand of an nft port match. */
 export const portsIn = (right: Json | undefined): (number | string)[] =>
   mergePorts(
     valuesOf(right).flatMap((value) => {
@@ -46,14 +46,14 @@ export const portsIn = (right: Json | undefined): (number | string)[] =>
     }),
   )
 
-/** nft tells a protocol by name where the system has a list of names. */
+/** nft prints protocols by name if the system has a protocol list, so convert them back to numbers. */
 const wordOf = (value: Json): string => {
   if (value === 'igmp') return '2'
   if (value === 'vrrp') return '112'
   return typeof value === 'string' ? value : JSON.stringify(value)
 }
 
-/** Words on the right side, sorted. */
+/** Returns the values in the right operand of an nft match as sorted strings. */
 export const wordsIn = (right: Json | undefined): string[] => {
   const values = Array.isArray(right) ? (right as readonly Json[]) : valuesOf(right)
   return values.map(wordOf).toSorted()
@@ -66,7 +66,7 @@ const rightSide = (left: Json | undefined, right: Json | undefined): Json => {
   return name === 'dport' || name === 'sport' ? portsIn(right) : wordsIn(right)
 }
 
-/** Newer versions of nft tell a single flag without a list. */
+/** Newer nft versions print a single flag without an enclosing array. */
 const leftSide = (left: Json | undefined): Json => {
   const flags = fieldOf(left, 'fib', 'flags')
   return flags === undefined
@@ -86,7 +86,7 @@ const normalOne = (part: Json): Json => {
 }
 
 /**
- * A rule in the one form that what we wrote and what the kernel tells have in common: without counts, sets
- * merged and sorted.
+ * Normalizes a rule so that Drover's version can be compared with the kernel's. Counter values are removed,
+ * and sets are merged and sorted.
  */
 export const normalRule = (expr: Expr): string => JSON.stringify(expr.map(normalOne))

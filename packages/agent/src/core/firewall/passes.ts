@@ -1,21 +1,23 @@
 import { canonicalRuleset, type Ports, type Ruleset, type Source } from '@drover/protocol'
 import { cover } from './cover.ts'
 
-/** Something that a front end has to let through, so that Drover's own rules alone decide on it. */
+/**
+ * Traffic that a firewall front end (ufw or firewalld) must allow, so that only Drover's own rules filter it.
+ */
 export type Pass = { readonly from: string } & (
   | { readonly kind: 'tcp' | 'udp'; readonly ports: readonly Ports[] }
   | { readonly kind: 'vrrp' }
-  /** Pods reach their host, and are forwarded to and from. */
+  /** Traffic from pods to their host, and traffic forwarded to and from pods. */
   | { readonly kind: 'pods' }
 )
 
 /**
- * A front end takes a quarter of a second for each rule: beyond so many sources it gets the networks that
- * they are in, and only Drover's table knows the single addresses.
+ * A firewall front end takes about 250 ms per rule. Above this many sources it gets aggregated networks, and
+ * only Drover's table lists the individual addresses.
  */
 const MOST = 12
 
-/** The resident agent asks every few seconds, mostly of the same rules. */
+/** Cached because the agent needs the result every few seconds, usually for the same ruleset. */
 const KNOWN = new WeakMap<Ruleset, readonly Pass[]>()
 
 const make = ({ admit, admins, nodes, servers, overlay, vrrp }: Ruleset): readonly Pass[] => {
@@ -34,7 +36,7 @@ const make = ({ admit, admins, nodes, servers, overlay, vrrp }: Ruleset): readon
   ]
 }
 
-/** What a front end has to let through for a ruleset. */
+/** Returns the traffic that ufw or firewalld must allow for a ruleset to work. */
 export const passesOf = (ruleset: Ruleset): readonly Pass[] => {
   const passes = KNOWN.get(ruleset) ?? make(canonicalRuleset(ruleset))
   KNOWN.set(ruleset, passes)

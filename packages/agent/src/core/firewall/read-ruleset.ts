@@ -32,7 +32,7 @@ type Found = { readonly admit: Admit; readonly admins: readonly string[] }
 
 const isAccept = (expr: Expr): boolean => fieldOf(expr.at(-1), 'accept') !== undefined
 
-/** A rule that lets ports in, or null for any other. */
+/** Parses an nft rule that opens ports. Returns null for any other rule. */
 const admitOf = (expr: Expr): Found | null => {
   const matches = matchesOf(expr)
   const [port, ...others] = matches.filter(({ field }) => field === 'dport')
@@ -62,7 +62,7 @@ const guardedOf = (rules: readonly Expr[]): readonly string[] => {
   return wordsIn(fieldOf(first, 'match', 'right'))
 }
 
-/** The interfaces that a rule for members leaves out. */
+/** Returns the interfaces that the rules for cluster members exclude. */
 const outsideOf = (rules: readonly Expr[]): readonly string[] => {
   const forMembers = rules.find((expr) =>
     expr.some((part) => /^@(?:node|srv)/.test(wordsIn(fieldOf(part, 'match', 'right')).join(' '))),
@@ -88,7 +88,10 @@ const membersOf = (table: Table, id: string): Members => {
   return { nodes: of('nodes'), servers: of('servers') }
 }
 
-/** What a generation's rules were made from; null where they are not exactly what such a ruleset is made into. */
+/**
+ * Reconstructs the ruleset behind a generation from its nft rules. Returns null unless that ruleset would
+ * generate exactly the same rules.
+ */
 export const readRuleset = (table: Table, id: string): Ruleset | null => {
   const rules = table.rules.get(chainOf(id)) ?? []
   const found = rules.map(admitOf).filter((one) => one !== null)

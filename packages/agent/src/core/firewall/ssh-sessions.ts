@@ -6,7 +6,10 @@ const endpoint = (text: string): { readonly ip: string; readonly port: number } 
   return { ip: (parts[1] ?? '').replace(/^::ffff:(?=\d+\.)/, ''), port: Number(parts[2]) }
 }
 
-/** Ports on which sshd listens by `ss -tlnpH`; systemd's socket on 22 counts, and 22 always does. */
+/**
+ * Parses sshd's listening ports from `ss -tlnpH` output. Port 22 is always included, which also covers
+ * systemd socket activation.
+ */
 export const sshPorts = (listening: string): readonly number[] => {
   const lines = listening.split('\n').filter((line) => line.includes('"sshd"') || line.includes('"systemd"'))
   const ports = lines.flatMap((line) => {
@@ -16,7 +19,7 @@ export const sshPorts = (listening: string): readonly number[] => {
   return [...new Set([22, ...ports])]
 }
 
-/** Sessions that are open to one of the ports by `ss -tnH state established`. */
+/** Parses the inbound sessions on the given ports from `ss -tnH state established` output. */
 export const sshSessions = (established: string, ports: readonly number[]): readonly SshSession[] =>
   established.split('\n').flatMap((line) => {
     const words = line.trim().split(/\s+/)

@@ -21,8 +21,8 @@ const RULES: Ruleset = {
   overlay: ['10.42.0.0/16', '10.43.0.0/16', 'fd42::/48'],
 }
 /**
- * What nft 1.0.6 lists after the rules above were loaded: adjacent networks and ports are merged, sets in an
- * order of its own.
+ * The output of nft 1.0.6 after loading the rules above. It merges adjacent networks and ports, and reorders
+ * sets.
  */
 const LISTED = readFileSync(
   new URL('../../../../../test/fixtures/nft/nft-1.0.6-list-table.json', import.meta.url),
@@ -32,7 +32,7 @@ const LISTED = readFileSync(
 const file = (ruleset: Ruleset): string => transaction(whole(ruleset))
 const read = (text: string): ReturnType<typeof stateOf> => stateOf(parseTable(text))
 
-/** The listing with one of its objects changed. */
+/** Returns the nft listing with one object modified. */
 const changed = (find: RegExp, change: (text: string) => string): string => {
   const { nftables } = JSON.parse(LISTED) as { nftables: Json[] }
   const at = nftables.findIndex((one) => find.test(JSON.stringify(one)))

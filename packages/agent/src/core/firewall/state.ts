@@ -6,24 +6,30 @@ import { fieldOf, normalRule } from './normal.ts'
 import { readRuleset } from './read-ruleset.ts'
 import type { Table } from './table.ts'
 
-/** A generation in force: its digests, and what it was made from; null where somebody else has changed it. */
+/**
+ * A rule generation that is loaded in the kernel. `ruleset` is null if the rules were modified outside
+ * Drover.
+ */
 export type Held = { readonly digests: Digests; readonly ruleset: Ruleset | null }
 
-/** What the table does now. */
+/** The current state of Drover's nftables table. */
 export type FirewallState = {
   readonly active: Held | null
-  /** In force while the kernel's time runs; null once it is over, though its rules may still lie there. */
+  /**
+   * The generation on trial. Null once the kernel timer has expired, although its rules may still be in the
+   * table.
+   */
   readonly staged: Held | null
-  /** A stage whose time is over left its rules behind. */
+  /** True if an expired trial left its rules in the table. */
   readonly expired: boolean
-  /** Ids of all generations of the table, in force or not. */
+  /** The IDs of all generations in the table, whether in use or not. */
   readonly generations: readonly string[]
 }
 
-/** No table at all. */
+/** The state when Drover's nftables table doesn't exist. */
 export const NO_TABLE: FirewallState = { active: null, staged: null, expired: false, generations: [] }
 
-/** Digests that no ruleset has: rules that were changed by somebody else. */
+/** Placeholder digests that match no ruleset, used for rules modified outside Drover. */
 const CHANGED: Digests = { rules: '0'.repeat(64), members: '0'.repeat(64) }
 
 const PREFIX = chainOf('')
@@ -59,7 +65,10 @@ const dispatchOf = (rules: readonly Expr[]): Dispatch => {
   return { staged, active, whole: plain && (staged !== null || active !== null) }
 }
 
-/** Reads which generations are in force; whatever does not look like ours counts as changed by somebody else. */
+/**
+ * Determines which rule generations are active and staged. Anything unexpected counts as modified outside
+ * Drover.
+ */
 export const stateOf = (table: Table): FirewallState => {
   const generations = [...table.chains.keys()]
     .filter((name) => name.startsWith(PREFIX))
@@ -77,6 +86,6 @@ export const stateOf = (table: Table): FirewallState => {
   }
 }
 
-/** The rules that count on a host: those that are kept, and those on trial. */
+/** Returns the rulesets that apply on a host: the saved one and the one on trial, if present. */
 export const rulesetsIn = ({ staged }: FirewallState, kept: Ruleset | null): readonly Ruleset[] =>
   [kept, staged?.ruleset ?? null].filter((ruleset) => ruleset !== null)

@@ -2,7 +2,7 @@ import type { Json } from '@drover/protocol'
 import type { Expr } from './nft.ts'
 import { fieldOf, listOf } from './normal.ts'
 
-/** The table as the kernel (or a file of commands) tells it. */
+/** An nftables table, parsed from the kernel's listing or from a command file. */
 export type Table = {
   readonly chains: ReadonlyMap<string, Json>
   /** Rules of each chain, in order. */
@@ -18,7 +18,7 @@ const objectsIn = (text: string): readonly Json[] => {
 
 const textOf = (value: Json | undefined): string => (typeof value === 'string' ? value : '')
 
-/** Reads what `nft -j list table` prints, or a file of `add` commands; throws SyntaxError for what is no JSON. */
+/** Parses `nft -j list table` output or a file of `add` commands. Throws SyntaxError on invalid JSON. */
 export const parseTable = (text: string): Table => {
   const chains = new Map<string, Json>()
   const rules = new Map<string, readonly Expr[]>()

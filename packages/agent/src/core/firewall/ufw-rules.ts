@@ -1,23 +1,23 @@
 import type { Pass } from './passes.ts'
 
 const COMMENT = 'drover'
-/** As ufw stores it. */
+/** The comment in hex, which is how ufw stores it. */
 const STORED_COMMENT = 'comment=64726f766572'
-/** One rule takes 15 ports, of which a range is two. */
+/** A ufw rule takes at most 15 ports, and a range counts as two. */
 const PORTS_A_RULE = 7
 
 const anywhere = (like: string): string => (like.includes(':') ? '::/0' : '0.0.0.0/0')
 
 /**
- * The rules for a pass, each as ufw notes it in its file: action, protocol, ports, destination, source port,
- * source, direction.
+ * Returns the ufw rules for an allowance, in the format of ufw's rules file: action, protocol, ports,
+ * destination, source port, source, direction.
  */
 export const ufwRulesOf = (pass: Pass): readonly string[] => {
   const { from } = pass
   const all = `any any ${anywhere(from)} any ${from} in`
   if (pass.kind === 'pods')
     return [`allow ${all}`, `route:allow ${all}`, `route:allow any any ${from} any ${anywhere(from)} in`]
-  // ufw knows the protocol only from 0.36.2 on.
+  // ufw only supports the VRRP protocol from version 0.36.2.
   if (pass.kind === 'vrrp') return [`allow ${all}`]
   const ports = pass.ports.map((one) => String(one).replace('-', ':'))
   return ports
@@ -25,7 +25,7 @@ export const ufwRulesOf = (pass: Pass): readonly string[] => {
     .map((some) => `allow ${pass.kind} ${some} ${anywhere(from)} any ${from} in`)
 }
 
-/** The words after `ufw` that add or delete a rule. */
+/** Returns the `ufw` arguments that add or delete a rule. */
 export const ufwCommand = (does: 'add' | 'delete', rule: string): readonly string[] => {
   const [, proto, ports, to, , from] = rule.split(' ')
   return [
@@ -43,8 +43,8 @@ export const ufwCommand = (does: 'add' | 'delete', rule: string): readonly strin
 }
 
 /**
- * The rules of user.rules or user6.rules: Drover's, and what its rules would be that are like somebody else's
- * but for the action. ufw would put ours in the place of those.
+ * Parses user.rules or user6.rules. `ours` lists Drover's rules, and `taken` lists all others with their
+ * action rewritten to `allow`. Adding a rule from `taken` would make ufw replace the administrator's rule.
  */
 export const parseUfwRules = (
   text: string,

@@ -1,7 +1,7 @@
 import { FIREWALL, type Json } from '@drover/protocol'
 import { fieldOf, listOf } from './normal.ts'
 
-/** A base chain of somebody else that sees what comes in. */
+/** An nftables base chain that filters inbound traffic and doesn't belong to Drover. */
 export type ForeignChain = {
   readonly family: string
   readonly table: string
@@ -21,7 +21,7 @@ const objectsOf = (text: string): readonly Json[] => {
   }
 }
 
-/** The base chains at input and prerouting that `nft -j list chains` tells, without Drover's own. */
+/** Parses the input and prerouting base chains from `nft -j list chains` output, excluding Drover's own. */
 export const foreignChains = (text: string): readonly ForeignChain[] =>
   objectsOf(text).flatMap((object) => {
     const chain = fieldOf(object, 'chain')
@@ -37,7 +37,7 @@ export const foreignChains = (text: string): readonly ForeignChain[] =>
 
 const NO_CONDITION = ['counter', 'comment', 'drop', 'reject', 'log', 'limit']
 
-/** True where a chain (`nft -j list chain`) has a rule that drops or rejects whatever comes to it. */
+/** Returns true if `nft -j list chain` output contains an unconditional drop or reject rule. */
 export const dropsAll = (text: string): boolean =>
   objectsOf(text).some((object) => {
     const expr = listOf(fieldOf(object, 'rule', 'expr'))
@@ -48,7 +48,9 @@ export const dropsAll = (text: string): boolean =>
     )
   })
 
-/** The first line of `iptables-save` by which INPUT or PREROUTING drops whatever comes to it; null: none. */
+/**
+ * Returns the first line of `iptables-save` output that makes INPUT or PREROUTING drop all traffic, or null.
+ */
 export const droppingLine = (text: string): string | null =>
   text
     .split('\n')
@@ -58,5 +60,5 @@ export const droppingLine = (text: string): string | null =>
         /^-A (?:INPUT|PREROUTING) -j (?:DROP|REJECT)\b/.test(line),
     ) ?? null
 
-/** True where ufw is turned on by its own file (`ENABLED=yes` in /etc/ufw/ufw.conf). */
+/** Returns true if the contents of /etc/ufw/ufw.conf include `ENABLED=yes`. */
 export const ufwIsOn = (text: string): boolean => /^\s*ENABLED\s*=\s*["']?yes["']?\s*$/im.test(text)

@@ -1,9 +1,9 @@
-/** Controllers in `cgroup.controllers` of cgroup v2's root, where they stand on one line. */
+/** Parses the root `cgroup.controllers` file of cgroup v2, which lists the controllers on one line. */
 export const controllersOfV2 = (text: string): string[] => text.split(/\s+/).filter((name) => name !== '')
 
 /**
- * Controllers that are on by /proc/cgroups, as cgroup v1 has them. Lines are name, hierarchy, count and
- * whether it is on.
+ * Parses the enabled cgroup v1 controllers from /proc/cgroups. The columns are name, hierarchy, count and
+ * enabled.
  */
 export const controllersOfV1 = (text: string): string[] =>
   text.split('\n').flatMap((line) => {

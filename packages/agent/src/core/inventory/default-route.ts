@@ -3,15 +3,15 @@ import type { Link } from '../parse/ip-addr.ts'
 import type { IpRoute } from '../parse/ip-route.ts'
 import { isContainerLink, isTunnelLink } from './link-kinds.ts'
 
-/** Where the kernel would send a packet to an address outside, as `ip -j route get` says. */
+/** The route that the kernel picks for an external address, according to `ip -j route get`. */
 export type KernelAnswer = { readonly dev: string; readonly table: string | null }
 
 type Chosen = NonNullable<NetworkSection['defaultRoute']>
 
 /**
- * The default route that a cluster may lean on: main table, lowest metric, IPv4 before IPv6, the first hop of
- * equal-cost paths, never a tunnel. `kernel` is the kernel's own answer for an address outside (policy rules
- * included).
+ * Picks the default route that a cluster can rely on: main table, lowest metric, IPv4 before IPv6, first hop
+ * of equal-cost paths, and never a tunnel. `kernel` is the kernel's own route lookup for an external address,
+ * which includes policy routing.
  */
 export const chooseDefaultRoute = (
   links: readonly Link[],

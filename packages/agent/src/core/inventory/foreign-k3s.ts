@@ -1,8 +1,8 @@
 import { K3S, unitFileOf } from '@drover/protocol'
 
 /**
- * Paths whose presence shows a k3s; folders are none of them: a disk may be mounted there beforehand, or an
- * air-gap bundle lie there.
+ * Paths that indicate a k3s installation. The top-level folders don't count, because they may be pre-mounted
+ * disks or hold an air-gap bundle.
  */
 export const K3S_TRACES: readonly string[] = [
   K3S.binary,
@@ -15,6 +15,9 @@ export const K3S_TRACES: readonly string[] = [
   `${K3S.data}/agent/kubelet.kubeconfig`,
 ]
 
-/** Traces of a k3s on a host where Drover left no mark of its own; none where it did. */
+/**
+ * Returns the paths that indicate a k3s installation that Drover doesn't manage. Empty if Drover's own marker
+ * is present.
+ */
 export const foreignK3s = (present: ReadonlySet<string>, marked: boolean): readonly string[] =>
   marked ? [] : K3S_TRACES.filter((path) => present.has(path))

@@ -1,16 +1,18 @@
-/** Vendors whose display controllers can compute; those of servers' consoles and virtual machines can't. */
+/**
+ * PCI IDs of vendors whose GPUs support compute. Server console and virtual machine display adapters don't.
+ */
 const VENDORS: Readonly<Record<string, 'nvidia' | 'amd' | 'intel'>> = {
   '0x10de': 'nvidia',
   '0x1002': 'amd',
   '0x8086': 'intel',
 }
 
-/** One PCI device as /sys tells it: numbers in hex. */
+/** A PCI device as listed in /sys, with its IDs in hex. */
 export type PciDevice = { readonly class: string; readonly vendor: string }
 
 /**
- * Who made the GPUs of a host, the one that most software is written for first. `compatible`: what the device
- * tree of a board says; a Jetson has its GPU on no bus.
+ * Returns the host's GPU vendors, most widely supported first. `compatible` is the board's device tree
+ * string, needed because a Jetson's GPU isn't on the PCI bus.
  */
 export const gpuVendors = (
   devices: readonly PciDevice[],
@@ -23,7 +25,10 @@ export const gpuVendors = (
   return (['nvidia', 'amd', 'intel'] as const).filter((vendor) => found.has(vendor))
 }
 
-/** The size of memory pages in KiB by a process's auxiliary vector, on a machine of 64 bits; null: not told. */
+/**
+ * Parses the memory page size in KiB from a 64-bit process's auxiliary vector. Returns null if it isn't
+ * there.
+ */
 export const pageKb = (vector: Uint8Array): number | null => {
   const view = new DataView(vector.buffer, vector.byteOffset, vector.byteLength)
   for (let at = 0; at + 16 <= vector.byteLength; at += 16)

@@ -1,8 +1,8 @@
 import type { HostStateSection } from '@drover/protocol'
 
 /**
- * Modules that k3s and add-ons need, each with a path that exists when it is in the kernel, loaded or built
- * in.
+ * The kernel modules that k3s and add-ons need, each with a path that exists when the module is loaded or
+ * built in.
  */
 export const K3S_MODULES: Readonly<Record<string, string>> = {
   overlay: '/sys/module/overlay',
@@ -19,7 +19,10 @@ export const K3S_MODULES: Readonly<Record<string, string>> = {
   iscsi_tcp: '/sys/module/iscsi_tcp',
 }
 
-/** Texts of /proc/modules, modules.builtin and modules.dep (null: unreadable), and the signs that exist. */
+/**
+ * The contents of /proc/modules, modules.builtin and modules.dep (null if unreadable), and the module
+ * indicator paths that exist.
+ */
 export type ModuleSources = {
   readonly loaded: string | null
   readonly builtin: string | null
@@ -27,7 +30,10 @@ export type ModuleSources = {
   readonly signs: ReadonlySet<string>
 }
 
-/** Where each module is found; a module is called missing only if the list of what is available could be read. */
+/**
+ * Returns the state of each required kernel module. A module is only reported missing if modules.dep was
+ * readable.
+ */
 export const kernelModules = (sources: ModuleSources): HostStateSection['modules'] => {
   const loaded = new Set((sources.loaded ?? '').split('\n').map((line) => line.split(' ')[0] ?? ''))
   const found: HostStateSection['modules'] = {}
@@ -53,8 +59,8 @@ const stateOf = ({ name, sign, loaded, sources }: Asked): HostStateSection['modu
 }
 
 /**
- * Lines of both files begin with a path such as kernel/net/bridge/br_netfilter.ko.xz; dashes and underscores
- * are one.
+ * Lines in modules.builtin and modules.dep start with a path such as kernel/net/bridge/br_netfilter.ko.xz.
+ * Dashes and underscores are interchangeable.
  */
 const listed = (text: string | null, name: string): boolean => {
   if (text === null) return false

@@ -3,7 +3,7 @@ import { parseIpAddr } from '../parse/ip-addr.ts'
 import { parseIpRoute } from '../parse/ip-route.ts'
 import { networkSection } from './network-section.ts'
 
-/** `ip -j -d addr` of a host with an address by DHCP, one of keepalived, and IPv6 with privacy extensions. */
+/** `ip -j -d addr` output of a host with a DHCP address, a keepalived address and IPv6 privacy extensions. */
 const ADDR = JSON.stringify([
   {
     ifname: 'eth0',

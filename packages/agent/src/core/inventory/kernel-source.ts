@@ -3,15 +3,15 @@ import type { Link } from '../parse/ip-addr.ts'
 import type { IpRoute } from '../parse/ip-route.ts'
 
 /**
- * The address that the kernel puts on packets of a route: the one that the route names, else the link's first
- * that isn't a passing one.
+ * Returns the source address that the kernel uses for a route: the route's own `src`, or else the link's
+ * first stable IPv4 address.
  */
 const sourceOf = (route: IpRoute, link: Link): string | undefined =>
   route.source ?? link.addresses.find(({ ip, passing }) => !ip.includes(':') && passing === undefined)?.ip
 
 /**
- * An address with the route by which the kernel sends from it, so that a floating address, which others only
- * answer, can be told from the host's own. For IPv4; with IPv6 the kernel chooses anew for each destination.
+ * Annotates an IPv4 address with the route that uses it as source, to distinguish the host's own address from
+ * a floating one. IPv6 is left unchanged, because the kernel picks the source per destination.
  */
 export const withSource = (address: Address, link: Link, routes: readonly IpRoute[]): Address => {
   if (address.ip.includes(':')) return address

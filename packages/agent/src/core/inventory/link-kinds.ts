@@ -16,14 +16,17 @@ const TUNNEL_KINDS: ReadonlySet<string> = new Set([
 ])
 
 /**
- * A link that containers, virtual machines or Drover's own default route brought with them: no network of the
- * host itself.
+ * Returns true for an interface created for containers, virtual machines or Drover's dummy default route,
+ * rather than for the host's own networks.
  */
 export const isContainerLink = (link: Link): boolean =>
   link.name === ROUTE.link ||
   CONTAINER_NAMES.test(link.name) ||
   (link.kind === 'veth' && link.master !== null)
 
-/** A VPN or other tunnel: it may be named in a spec, it is never chosen unasked. */
+/**
+ * Returns true for a VPN or other tunnel interface. A spec may name one, but Drover never picks one
+ * automatically.
+ */
 export const isTunnelLink = (link: Link): boolean =>
   link.pointToPoint || TUNNEL_NAMES.test(link.name) || (link.kind !== null && TUNNEL_KINDS.has(link.kind))

@@ -5,19 +5,21 @@ import { chooseDefaultRoute, type KernelAnswer } from './default-route.ts'
 import { withSource } from './kernel-source.ts'
 import { isContainerLink, isTunnelLink } from './link-kinds.ts'
 
-/** What a network section is made of; `physical` names the links that have a device behind them. */
+/**
+ * The input for the inventory's network section. `physical` names the interfaces that are backed by a device.
+ */
 export type NetworkInput = {
   readonly links: readonly Link[]
   readonly routes: readonly IpRoute[]
   readonly physical: ReadonlySet<string>
   readonly kernel: KernelAnswer | null
-  /** The UDP ports of tunnels, by their names. */
+  /** UDP ports of tunnels, by interface name. */
   readonly vpnPorts?: ReadonlyMap<string, number>
 }
 
 /**
- * NICs, addresses and routes of the host itself: loopback and what containers brought are left out, lists are
- * cut to the schema's lengths.
+ * Builds the host's list of NICs, addresses and routes. Loopback and container interfaces are omitted, and
+ * lists are truncated to the schema's limits.
  */
 export const networkSection = (input: NetworkInput): NetworkSection => {
   const own = input.links.filter((link) => !link.loopback && !isContainerLink(link))

@@ -1,4 +1,4 @@
-/** The value that a share of the samples does not exceed (nearest rank), rounded up; null without samples. */
+/** Returns the nearest-rank percentile, rounded up, or null if there are no samples. */
 export const percentile = (samples: readonly number[], share: number): number | null => {
   const rank = Math.max(1, Math.ceil(samples.length * share))
   const value = samples.toSorted((a, b) => a - b)[rank - 1]

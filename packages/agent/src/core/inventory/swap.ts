@@ -1,4 +1,4 @@
-/** The swap that is on, in MB, by /proc/swaps; swap in compressed memory (zram) counts as none. */
+/** Returns the active swap in MB from /proc/swaps, excluding zram. */
 export const swapMb = (text: string): number =>
   text
     .split('\n')

@@ -1,28 +1,27 @@
 import type { Socket } from '../parse/proc-sockets.ts'
 
-/** Those that Traefik has by default, where ServiceLB gives it each host's own. */
+/** Traefik's default ports, which ServiceLB binds on every host. */
 const WEB = [80, 443]
 
 /**
- * Ports that every k3s server or agent with flannel's VXLAN opens (k3s docs, "requirements", and the local
- * ones of its components). etcd's 2379-2382, WireGuard's 51820-51821 and the registry's 5001 belong to
- * options.
+ * Ports that a k3s server or agent opens with flannel's VXLAN, per the k3s requirements page, plus its
+ * components' local ports. Ports of optional features are excluded: etcd (2379-2382), WireGuard (51820-51821)
+ * and the registry (5001).
  */
 const PORTS: Readonly<Record<'tcp' | 'udp', ReadonlySet<number>>> = {
   tcp: new Set([6443, 6444, 10010, 10248, 10249, 10250, 10256, 10257, 10258, 10259, ...WEB]),
   udp: new Set([8472]),
 }
 
-/** Sockets on ports that k3s needs. */
 export const k3sSockets = (sockets: readonly Socket[]): readonly Socket[] =>
   sockets.filter((socket) => PORTS[socket.proto].has(socket.port))
 
-/** Who holds a socket; `ours`: it belongs to a k3s that Drover installed. */
+/** The process that owns a socket. `ours` is true for a k3s that Drover installed. */
 export type Owner = { readonly name: string; readonly ours: boolean }
 
 /**
- * `tcp/6443 (nginx)` for each port that something else holds. A socket whose owner cannot be seen counts as
- * somebody else's only where our own k3s does not run.
+ * Lists the k3s ports that other processes use, such as `tcp/6443 (nginx)`. A socket with an unknown owner
+ * only counts while Drover's k3s isn't running.
  */
 export const usedPorts = (
   sockets: readonly Socket[],

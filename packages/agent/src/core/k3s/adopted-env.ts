@@ -4,8 +4,8 @@ const setsFlag = (line: string): boolean =>
   FLAG_VARIABLES.has(/^\s*(?:export\s+)?(\w+)/.exec(line)?.[1] ?? '')
 
 /**
- * The environment file of an adopted k3s without the variables that stand for flags, which move to its config
- * files. Null where nothing is left.
+ * Removes the variables that correspond to k3s flags from an adopted k3s's environment file, because adoption
+ * moves them to config files. Returns null if nothing remains.
  */
 export const withoutSettings = (text: string): string | null => {
   const left = text.split('\n').filter((line) => line.trim() !== '' && !setsFlag(line))

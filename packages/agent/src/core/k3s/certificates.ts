@@ -1,6 +1,9 @@
 import type { Role } from '@drover/protocol'
 
-/** Certificate files of k3s below its data folder: what it renews when it starts, and its cluster's CAs. */
+/**
+ * k3s certificate paths, relative to its data folder: the leaf certificates that it renews at startup, and
+ * the cluster's CAs.
+ */
 export type CertificateFiles = { readonly leaves: readonly string[]; readonly authorities: readonly string[] }
 
 const OF_NODE = ['client-kubelet', 'serving-kubelet', 'client-kube-proxy', 'client-k3s-controller'].map(
@@ -10,8 +13,8 @@ const ofServer = (names: readonly string[]): readonly string[] =>
   names.map((name) => `server/tls/${name}.crt`)
 
 /**
- * The lists are closed: a host that was a server before, or has been upgraded since long ago, has others that
- * nothing uses any more.
+ * The certificate files for each role. They are listed explicitly because former servers and long-upgraded
+ * hosts also have stale, unused certificates.
  */
 export const CERTIFICATE_FILES: Readonly<Record<Role, CertificateFiles>> = {
   agent: { leaves: OF_NODE, authorities: [] },

@@ -1,8 +1,8 @@
-/** What kubectl drain said of pods that are still there. */
+/** The pods that `kubectl drain` reported it couldn't evict. */
 export type DrainWords = {
-  /** `namespace/name` of pods that a PodDisruptionBudget holds. */
+  /** Pods blocked by a PodDisruptionBudget, as `namespace/name`. */
   readonly held: readonly string[]
-  /** Pods that nothing would start elsewhere; kubectl leaves them alone. */
+  /** Pods with no controller to recreate them. kubectl doesn't evict these. */
   readonly alone: readonly string[]
 }
 
@@ -11,7 +11,7 @@ const ALONE = /declare no controller \(use --force to override\): ([^;\n]+)/g
 
 const distinct = (names: readonly string[]): readonly string[] => [...new Set(names)].toSorted()
 
-/** Reads what kubectl drain printed while it did not get all pods off a Node. */
+/** Parses the output of a `kubectl drain` that failed to evict all pods. */
 export const readDrain = (text: string): DrainWords => ({
   held: distinct([...text.matchAll(HELD)].map(([, name = '', namespace = '']) => `${namespace}/${name}`)),
   alone: distinct(

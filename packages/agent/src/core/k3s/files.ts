@@ -15,26 +15,29 @@ import { wholeToken } from './token.ts'
 import { renderUninstall } from './uninstall-script.ts'
 import { renderUnit } from './unit.ts'
 
-/** One file that should be there, whole. */
+/** A file that should exist, with its full contents and mode. */
 export type WantedFile = { readonly path: string; readonly text: string; readonly mode: number }
 
-/** What `k3s.config` was asked for. */
+/** The input of the `k3s.config` step. */
 export type Settings = {
   readonly role: Role
   readonly claim: Claim
   readonly config: K3sConfig
-  /** The cluster's CA, as k3s hashes it; absent: not known yet, so that k3s sends its tokens to any server. */
+  /**
+   * The cluster's CA hash in k3s's format. While it is unknown, k3s sends its tokens without verifying the
+   * server.
+   */
   readonly ca?: string | undefined
-  /** Which tokens and keys of its cluster the host gets; absent: the first of each. */
+  /** The generation of each cluster token and key that the host gets. Defaults to the first. */
   readonly held?: Held | undefined
-  /** See the mark of it. */
+  /** Hashes of previous server tokens; see `CredentialsMarker`. */
   readonly earlier?: readonly string[]
   readonly secrets: Readonly<Record<string, string>>
 }
 
 /**
- * All files of a role, in the order in which they are written: the claim last, since it says that all before
- * it is there.
+ * Returns all k3s files for a role in write order. The claim comes last, because its presence means that the
+ * other files are in place.
  */
 export const wantedFiles = ({
   role,

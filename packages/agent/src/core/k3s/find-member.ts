@@ -1,10 +1,10 @@
 import { parseAddress } from '@drover/protocol'
 import type { ListedMember } from '../parse/etcd-members.ts'
 
-/** A server to look for among the members: its Node's name and its node address. */
+/** Identifies a server in the etcd member list by its Node name and node IP. */
 export type Wanted = { readonly node: string; readonly ip: string }
 
-/** What a member list says of a server; `ambiguous` where more than one member could be its. */
+/** The result of looking up a server's etcd member. It is `ambiguous` if more than one member matches. */
 export type Found =
   | { readonly is: 'absent'; readonly said: string }
   | { readonly is: 'ambiguous'; readonly said: string }
@@ -19,13 +19,15 @@ const isAt = ({ peer }: ListedMember, ip: string): boolean => {
   return wanted !== null && has !== null && wanted.family === has.family && wanted.value === has.value
 }
 
-/** k3s names a member by its Node and eight hex digits; until the member was started it has no name. */
+/**
+ * k3s names an etcd member after its Node plus eight hex digits. A member has no name until it has started.
+ */
 const mayBeNamed = ({ name }: ListedMember, node: string): boolean =>
   name === '' || (name.startsWith(`${node}-`) && /^[0-9a-f]{8}$/.test(name.slice(node.length + 1)))
 
 /**
- * The member of a server: the one at its address whose name is that of its Node, or none yet. Never guesses
- * between two.
+ * Finds a server's etcd member: the one at its IP that is either unnamed or named after its Node. Multiple
+ * matches are reported as ambiguous.
  */
 export const findMember = (members: readonly ListedMember[], { node, ip }: Wanted): Found => {
   const there = members.filter((member) => isAt(member, ip))

@@ -4,7 +4,7 @@ import { jsonAs } from '../parse/json-as.ts'
 
 const TaintSchema = z.looseObject({ key: z.string(), value: z.string().default(''), effect: z.string() })
 
-/** What of a Node tells its labels and taints, and which of them Drover gave it. */
+/** The fields of a Node that hold its labels and taints and record which of them Drover manages. */
 export const MarkedNodeSchema = z.lazy(() =>
   z.object({
     metadata: z.object({
@@ -16,19 +16,18 @@ export const MarkedNodeSchema = z.lazy(() =>
     spec: z.object({ taints: z.array(TaintSchema).default([]) }).prefault({}),
   }),
 )
-/** See {@link MarkedNodeSchema}. */
 export type MarkedNode = z.infer<typeof MarkedNodeSchema>
 type Taint = MarkedNode['spec']['taints'][number]
 
 /**
- * Words of what a Node is to have from Drover; `gone`: what Drover gave it before, also where that isn't
- * noted on the Node.
+ * `given` lists the labels and taints that Drover should set on a Node. `gone` lists those it set earlier,
+ * even if the Node's annotation doesn't record them.
  */
 export type Giving = { readonly given: readonly string[]; readonly gone?: readonly string[] | undefined }
 
 const wordOf = ({ key, value, effect }: Taint): string => `${key}=${value}:${effect}`
 
-/** What the annotation says; nothing where somebody has written something else there. */
+/** Returns the labels and taints recorded in Drover's annotation, or none if the annotation is invalid. */
 const notedOn = ({ metadata }: MarkedNode): readonly string[] =>
   jsonAs(NodeWordsSchema, metadata.annotations[GIVEN_KEY] ?? '') ?? []
 
@@ -39,11 +38,14 @@ const has = ({ metadata, spec }: MarkedNode, word: string): boolean => {
     : spec.taints.some((taint) => wordOf(taint) === word)
 }
 
-/** The labels and taints that Drover gave a Node, and that nobody has taken away or changed since. */
+/** Returns the labels and taints that Drover set on a Node and that haven't since been removed or changed. */
 export const givenWords = (node: MarkedNode): readonly string[] =>
   notedOn(node).filter((word) => has(node, word))
 
-/** What Drover gave it before, is still so, and isn't wanted any more. */
+/**
+ * Returns the labels and taints that Drover set earlier, that are still present, and that are no longer
+ * desired.
+ */
 const goneFrom = (node: MarkedNode, { given, gone = [] }: Giving): readonly string[] =>
   [...notedOn(node), ...gone].filter((word) => !given.includes(word) && has(node, word))
 
@@ -57,7 +59,7 @@ const labelsFor = (given: readonly string[], gone: readonly string[]): Record<st
   }
 }
 
-/** Those of others as they are, then ours; Kubernetes takes one taint of each key and effect. */
+/** Keeps unmanaged taints and appends Drover's. Kubernetes allows only one taint per key and effect. */
 const taintsFor = (
   { spec }: MarkedNode,
   given: readonly string[],
@@ -72,8 +74,8 @@ const taintsFor = (
 }
 
 /**
- * The merge patch by which a Node has exactly `given` of Drover. It is refused where somebody has changed the
- * Node meanwhile, since taints can only be replaced together.
+ * Builds the merge patch that sets a Node's Drover-managed labels and taints to exactly `given`. The patch
+ * fails if the Node changed in the meantime, because taints can only be replaced as a list.
  */
 export const patchFor = (node: MarkedNode, giving: Giving): object => {
   const { given } = giving
@@ -89,7 +91,7 @@ export const patchFor = (node: MarkedNode, giving: Giving): object => {
   }
 }
 
-/** True where a patch would change nothing. */
+/** Returns true if the Node's managed labels and taints are already as desired. */
 export const isAsGiven = (node: MarkedNode, giving: Giving): boolean => {
   const { given } = giving
   const noted = notedOn(node)

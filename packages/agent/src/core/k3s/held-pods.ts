@@ -1,12 +1,15 @@
 import * as z from 'zod'
 
-/** A jsonpath of kubectl: one line for each item, its fields apart by tabs. */
+/** Builds a kubectl jsonpath that prints one line per item, with tab-separated fields. */
 const linesOf = (...fields: readonly string[]): string =>
   `jsonpath={range .items[*]}${fields.join(String.raw`{"\t"}`)}${String.raw`{"\n"}{end}`}`
 
 const NAME = '{.metadata.namespace}/{.metadata.name}'
 
-/** What kubectl is asked for the pods of a Node, the budgets and the volumes, so that each answer stays short. */
+/**
+ * kubectl arguments that list a Node's pods, PodDisruptionBudgets and PersistentVolumes, selecting few fields
+ * to keep the output small.
+ */
 export const HELD_QUERIES = {
   pods: (node: string): readonly string[] => [
     'get',
@@ -47,14 +50,16 @@ export const HELD_QUERIES = {
   ],
 } as const
 
-/** A pod of a Node that a drain evicts; `data`: what of it lies on the host alone. */
+/** A pod that a drain would evict. `data` lists its volumes that exist only on this host. */
 export type EvictedPod = {
   readonly name: string
   readonly labels: Readonly<Record<string, string>>
   readonly data: readonly string[]
 }
 
-/** A budget that lets no pod go; `since`: when that began, where Kubernetes says so. */
+/**
+ * A PodDisruptionBudget that allows no disruptions. `since` is when that started, if Kubernetes reports it.
+ */
 export type FullBudget = {
   readonly name: string
   readonly since: string | null
@@ -91,7 +96,7 @@ const jsonOf = <T>(schema: z.ZodType<T>, text = ''): T | null => {
   }
 }
 
-/** Volumes on a host's own disk, by the claim that has them. */
+/** Maps each PersistentVolumeClaim to its volume, for volumes on a host's local disk. */
 const localVolumes = (text: string): ReadonlyMap<string, string> =>
   new Map(
     rowsOf(text).flatMap(([claim = '', name = '', path = '']) =>
@@ -99,10 +104,10 @@ const localVolumes = (text: string): ReadonlyMap<string, string> =>
     ),
   )
 
-/** They stay on a drained Node, and go with its host. */
+/** Pods with these owners stay on a drained Node and disappear with the host. */
 const STAY: readonly string[] = ['DaemonSet', 'Node']
 
-/** The pods that a drain has to evict, from the answers to {@link HELD_QUERIES}. */
+/** Parses the pods that a drain must evict from the output of {@link DRAIN_QUERIES}. */
 export const readPods = (pods: string, volumes: string): readonly EvictedPod[] => {
   const local = localVolumes(volumes)
   return rowsOf(pods).flatMap(([name = '', phase = '', owners, dirs, claims, labels]) => {
@@ -120,7 +125,7 @@ export const readPods = (pods: string, volumes: string): readonly EvictedPod[] =
   })
 }
 
-/** The budgets that allow no disruption now. */
+/** Parses the PodDisruptionBudgets that currently allow no disruptions. */
 export const readFullBudgets = (text: string): readonly FullBudget[] =>
   rowsOf(text).flatMap(([name = '', allowed, since = '', selector]) => {
     const read = jsonOf(SelectorSchema, selector)
@@ -138,22 +143,22 @@ const meets = (
   return { In: isIn, NotIn: !isIn, Exists: value !== undefined, DoesNotExist: value === undefined }[operator]
 }
 
-/** Whether a budget is for a pod: the same namespace, and labels that it selects. */
+/** Returns true if a PodDisruptionBudget is in the pod's namespace and selects its labels. */
 export const guards = ({ name, selector }: FullBudget, pod: EvictedPod): boolean =>
   name.split('/')[0] === pod.name.split('/')[0] &&
   Object.entries(selector.matchLabels).every(([key, value]) => pod.labels[key] === value) &&
   selector.matchExpressions.every((rule) => meets(pod.labels, rule))
 
-/** So many names stand in a sentence. */
+/** The maximum number of names listed in a message. */
 const SHOWN = 10
 
-/** The first names, and how many more there are. */
+/** Joins names for a message, ending in "and N more" if there are too many. */
 export const listOf = (names: readonly string[]): string =>
   names.length <= SHOWN
     ? names.join(', ')
     : `${names.slice(0, SHOWN).join(', ')} and ${String(names.length - SHOWN)} more`
 
-/** What keeps pods on a Node: each budget with what it allows, since when, and the pods that it holds. */
+/** Describes which PodDisruptionBudgets block which pods from eviction, and since when. */
 export const sayHeld = (
   held: readonly string[],
   { pods, budgets }: { readonly pods: readonly EvictedPod[]; readonly budgets: readonly FullBudget[] },
@@ -178,8 +183,9 @@ const replicaWarning = (volumes: readonly string[] | null): readonly string[] =>
 }
 
 /**
- * What deleting the pods without regard to budgets would do; nothing where none is known. `lastReplicas`: the
- * Longhorn volumes whose last healthy replica is on the host; null where that is unknown.
+ * Describes the effect of deleting the pods regardless of their budgets, or returns '' if there are no pods.
+ * `lastReplicas` lists the Longhorn volumes whose last healthy replica is on the host, and is null if
+ * unknown.
  */
 export const sayForced = (
   pods: readonly EvictedPod[],

@@ -2,7 +2,10 @@ import { K3S } from '@drover/protocol'
 import { FRONT_ENDS, IDLE_LINE, IPTABLES_TABLES, NFT_TABLES, OWN_RULE } from './packet-rules.ts'
 import { OURS } from './unit.ts'
 
-/** Removes the packet rules of k3s by whatever program there is, as the step `k3s.uninstall` does. */
+/**
+ * Shell code that removes k3s's iptables and nftables rules with whichever tools exist, like the
+ * `k3s.uninstall` step.
+ */
 const PACKET_RULES = `OWN='${OWN_RULE}'
 IDLE='${IDLE_LINE}'
 for front in ${FRONT_ENDS.join(' ')}; do
@@ -22,9 +25,9 @@ nft list tables 2>/dev/null | grep -xE 'table (${NFT_TABLES.join('|')})' |
 `
 
 /**
- * Text of k3s-killall.sh: stops the units, ends what containers are left, unmounts and takes links and packet
- * rules away. POSIX sh; does what the script of k3s's own installer does, in its own words. Data and settings
- * stay.
+ * Renders k3s-killall.sh, a POSIX sh reimplementation of the k3s installer's script. It stops the units,
+ * kills remaining containers, unmounts their volumes, and removes interfaces and netfilter rules. Data and
+ * config are kept.
  */
 export const renderKillall = (): string => `#!/bin/sh
 ${OURS}

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { parseKubeconfig, renderKubeconfig } from './kubeconfig.ts'
 
-/** As k3s v1.36 writes it. */
+/** k3s.yaml as written by k3s v1.36. */
 const TEXT = `apiVersion: v1
 clusters:
 - cluster:

@@ -1,8 +1,8 @@
 const B64 = '([A-Za-z0-9+/]+=*)'
 
 /**
- * k3s.yaml as k3s writes it, line by line; anything else in it (credential plug-ins, insecure flags, more
- * users) is refused. The server may be any host, because `bind-address` sets it and it is never passed on.
+ * Matches k3s.yaml exactly as k3s writes it, rejecting credential plugins, insecure flags and extra users.
+ * Any server host is accepted, because `bind-address` sets it and it is never passed on.
  */
 const SHAPE = new RegExp(
   [
@@ -29,16 +29,18 @@ const SHAPE = new RegExp(
   ].join('\n'),
 )
 
-/** What is in an admin kubeconfig: three base64 texts. */
+/** The base64-encoded CA, client certificate and client key of an admin kubeconfig. */
 export type AdminKubeconfig = { readonly ca: string; readonly cert: string; readonly key: string }
 
-/** Reads k3s.yaml, or null where it is not exactly of the shape that k3s gives it. */
+/** Parses k3s.yaml. Returns null unless it has exactly the format that k3s writes. */
 export const parseKubeconfig = (text: string): AdminKubeconfig | null => {
   const [, ca, , cert, key] = SHAPE.exec(text) ?? []
   return ca === undefined || cert === undefined || key === undefined ? null : { ca, cert, key }
 }
 
-/** A kubeconfig for people: the server's address for them, and one name for cluster, context and user. */
+/**
+ * Renders a kubeconfig for users, with the given server URL and one name for the cluster, context and user.
+ */
 export const renderKubeconfig = (
   admin: AdminKubeconfig,
   server: string,

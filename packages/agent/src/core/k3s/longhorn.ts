@@ -10,7 +10,6 @@ export const ReplicaSchema = z.object({
     failedAt: z.string().default(''),
   }),
 })
-/** See {@link ReplicaSchema}. */
 export type Replica = z.infer<typeof ReplicaSchema>
 
 /** The fields of a `volumes.longhorn.io` object that name its claim. */
@@ -34,7 +33,7 @@ export const KubeNodeSchema = z.object({
     .optional(),
 })
 
-/** What Longhorn and Kubernetes list. */
+/** The Longhorn replicas, Longhorn volumes and Nodes listed from the Kubernetes API. */
 export type LonghornLists = {
   readonly replicas: readonly Replica[]
   readonly volumes: readonly z.infer<typeof VolumeSchema>[]
@@ -43,11 +42,11 @@ export type LonghornLists = {
 
 /** A Longhorn volume, and where its data is. */
 export type LonghornVolume = {
-  /** Its claim as `namespace/name`, or else its own name. */
+  /** The volume's PersistentVolumeClaim as `namespace/name`, or the volume name if it has no claim. */
   readonly name: string
   /** The Nodes with a healthy replica. For a faulted volume, those with a replica that can be salvaged. */
   readonly nodes: readonly string[]
-  /** Those of them that are Ready and not cordoned. */
+  /** The subset of `nodes` that is Ready and not cordoned. */
   readonly available: readonly string[]
 }
 
@@ -83,7 +82,7 @@ export const longhornVolumes = ({ replicas, volumes, nodes }: LonghornLists): re
     .toSorted((a, b) => (a.name < b.name ? -1 : 1))
 }
 
-/** The names of the volumes that have data on this Node, and on no other that is available. */
+/** Returns the Longhorn volumes that have data on this Node and on no other available Node. */
 export const lastReplicasOn = (volumes: readonly LonghornVolume[], node: string): readonly string[] =>
   volumes
     .filter(({ nodes, available }) => nodes.includes(node) && available.every((other) => other === node))

@@ -11,8 +11,8 @@ const InstalledSchema = z.strictObject({
   images: z.record(z.string().max(128), Sha256Schema),
 })
 /**
- * What Drover installed (/var/lib/drover/k3s-installed.json). The hash holds as long as the binary has this
- * size and modification time (ms since 1970); `links`: the links that are ours.
+ * Records the k3s that Drover installed (/var/lib/drover/k3s-installed.json). The hash is valid while the
+ * binary keeps this size and modification time (Unix ms). `links` lists the links that Drover created.
  */
 export type Installed = z.infer<typeof InstalledSchema>
 
@@ -28,12 +28,14 @@ const StartedSchema = z.strictObject({
   pods: z.array(z.string().max(64)).optional(),
 })
 /**
- * With what k3s was last told to start (/var/lib/drover/k3s-started.json), written before it is told.
- * `before`: systemd's invocation id at that time: once the unit has another one, the start has happened.
- * `cursor`: end of its log then. `version`: of the binary; marks of earlier agents lack it. `shared`: of an
- * agent, the revision of the settings that it took over from its servers; absent: the first. `certificates`:
- * how often it has been given new ones; absent: never. `pods`: where it was started for an upgrade, the uids
- * of the pods that were ready before.
+ * Records what k3s was last started with (/var/lib/drover/k3s-started.json). It is written just before the
+ * start.
+ * - `before`: systemd's invocation ID at that time. A different ID means that the start happened.
+ * - `cursor`: the end of the unit's log at that time.
+ * - `version`: the binary's version. Older Drover agents omit it.
+ * - `shared`: on a k3s agent, the revision of the settings inherited from the servers. Omitted for the first.
+ * - `certificates`: the number of certificate rotations. Omitted if none.
+ * - `pods`: for an upgrade, the UIDs of the pods that were ready beforehand.
  */
 export type Started = z.infer<typeof StartedSchema>
 
@@ -42,33 +44,37 @@ const HeldMarkSchema = z.strictObject({
   earlier: z.array(z.string().regex(/^[0-9a-f]{12}$/)).max(64),
 })
 /**
- * Which tokens and keys of its cluster this host has (/var/lib/drover/k3s-held.json); `earlier`: the first 12
- * hex digits of the SHA-256 of the server tokens from before, which older snapshots need.
+ * Records which generation of each cluster token and key this host has (/var/lib/drover/k3s-held.json).
+ * `earlier` holds the first 12 hex digits of the SHA-256 of previous server tokens, which older snapshots
+ * need.
  */
 export type HeldMark = Readonly<z.infer<typeof HeldMarkSchema>>
 
-/** What k3s-held.json says; where there is none, or it is damaged, the host has the first of each. */
+/**
+ * Parses k3s-held.json. If it is missing or corrupt, the host is assumed to have the first generation of each
+ * credential.
+ */
 export const parseHeld = (text: string): HeldMark => jsonAs(HeldMarkSchema, text) ?? { held: {}, earlier: [] }
 
 const byKind = (held: Held): Held =>
   Object.fromEntries(Object.entries(held).toSorted(([a], [b]) => (a < b ? -1 : 1)))
 
-/** The text of k3s-held.json, the same for the same in any order. */
+/** Serializes k3s-held.json with sorted keys, so that equal values give identical text. */
 export const renderHeld = ({ held, earlier }: HeldMark): string =>
   `${JSON.stringify({ held: byKind(held), earlier })}\n`
 
-/** The claim in claim.json, or null where the text is none. */
+/** Parses claim.json. Returns null if it is invalid. */
 export const parseClaim = (text: string): Claim | null => jsonAs(ClaimSchema, text)
-/** What k3s-installed.json says, or null where it is damaged. */
+/** Parses k3s-installed.json. Returns null if it is corrupt. */
 export const parseInstalled = (text: string): Installed | null => jsonAs(InstalledSchema, text)
-/** What k3s-started.json says, or null where it is damaged. */
+/** Parses k3s-started.json. Returns null if it is corrupt. */
 export const parseStarted = (text: string): Started | null => jsonAs(StartedSchema, text)
-/** The text of one of these files. */
+/** Serializes a marker file as one line of JSON. */
 export const renderMark = (mark: Claim | Installed | Started): string => `${JSON.stringify(mark)}\n`
 
 /**
- * What is on disk now: SHA-256 of the installed binary and of all settings whose change takes a restart, and
- * the unit's present invocation id. `earlier`: the digests as earlier agents took them.
+ * The current SHA-256 of the k3s binary and of all settings that need a restart, plus the unit's current
+ * invocation ID. `earlier` holds the settings digests as older Drover agents computed them.
  */
 export type OnDisk = {
   readonly binary: string | null
@@ -78,8 +84,8 @@ export type OnDisk = {
 }
 
 /**
- * Of what an agent takes over from its servers and of the certificates, the revisions to run with; absent:
- * any.
+ * The minimum revisions of server-provided settings and of certificates that k3s must run with. An omitted
+ * value accepts any revision.
  */
 export type Revisions = { readonly shared?: number | undefined; readonly certificates?: number | undefined }
 
@@ -87,8 +93,8 @@ const hasRevisions = (started: Started, { shared = 0, certificates = 0 }: Revisi
   (started.shared ?? 0) >= shared && (started.certificates ?? 0) >= certificates
 
 /**
- * True where k3s was last started with exactly the binary and the settings that are on disk now, and with
- * these revisions of what isn't on disk.
+ * Returns true if k3s was last started with the binary and settings now on disk, and with the required
+ * revisions.
  */
 export const isCurrent = (started: Started | null, now: OnDisk, wanted: Revisions = {}): boolean =>
   started !== null &&

@@ -1,10 +1,13 @@
 import { quorumOf } from '@drover/protocol'
 import type { ListedMember } from '../parse/etcd-members.ts'
 
-/** A removal that is asked for: whose member, on which member it is asked, and whether one that votes may go. */
+/**
+ * A request to remove etcd member `id`, executed on member `self`. `only` says whether a voter may be
+ * removed.
+ */
 export type Removal = { readonly id: string; readonly self: string; readonly only: 'learner' | 'any' }
 
-/** What speaks against taking a member out, with the arithmetic, for people; null where nothing does. */
+/** Returns why an etcd member can't be removed safely, including the quorum numbers, or null if it can. */
 export const againstRemoval = (
   members: readonly ListedMember[],
   { id, self, only }: Removal,

@@ -26,13 +26,13 @@ const NodeSchema = z.lazy(() =>
   }),
 )
 
-/** What a Node shows of the k3s behind it. */
+/** The k3s settings that can be read from a Node object. */
 export type NodeSettings = {
   readonly node: string
   readonly ip: string
-  /** Its internal address of the other family. */
+  /** The Node's internal address in the other IP family. */
   readonly secondIp?: string
-  /** Whether its pods have addresses of both families; absent: it has no pod range. */
+  /** Whether pods get both IPv4 and IPv6 addresses. Omitted if the Node has no pod CIDR. */
   readonly dualStack?: boolean
   readonly version: string
   readonly flags: Settings
@@ -56,7 +56,10 @@ const addressesOf = ({
   }
 }
 
-/** `--debug true --x` and `--debug=true --x` look the same in the annotation, but the first ends the flags. */
+/**
+ * Strips the trailing arguments that k3s ignores. `--debug true --x` and `--debug=true --x` look the same in
+ * the annotation, but in the first, `true` ends flag parsing.
+ */
 const withoutTail = (args: readonly string[], ignored: readonly string[]): readonly string[] => {
   const tail = asAnnotated(ignored)
   const at = args.length - tail.length
@@ -65,8 +68,9 @@ const withoutTail = (args: readonly string[], ignored: readonly string[]): reado
 }
 
 /**
- * Reads what k3s records on its own Node at each start: command, config files and environment together.
- * `ignored` is the end of its command that k3s doesn't parse. Null for a Node that isn't from k3s.
+ * Parses the settings that k3s records on its Node at each start, merged from the command line, config files
+ * and environment. `ignored` lists the trailing arguments that k3s doesn't parse. Returns null for a non-k3s
+ * Node.
  */
 export const parseNodeSettings = (text: string, ignored: readonly string[] = []): NodeSettings | null => {
   const node = jsonAs(NodeSchema, text)

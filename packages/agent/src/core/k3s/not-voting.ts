@@ -1,6 +1,6 @@
 import { type EtcdFact, saysItVotes } from '@drover/protocol'
 
-/** What keeps the etcd member of a host from counting as one that votes, for people; null where nothing does. */
+/** Returns why a host's etcd member doesn't count as a healthy voter, or null if it does. */
 export const notVoting = (told: EtcdFact | null): string | null => {
   if (told === null) return "its etcd isn't responding yet"
   if (told.member === 'learner') return 'its etcd member is still a learner, not a voter'

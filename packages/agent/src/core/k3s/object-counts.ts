@@ -1,16 +1,13 @@
-/**
- * How many objects of each resource there are, by the path of the resource below /registry, such as
- * `configmaps`.
- */
+/** Kubernetes object counts, keyed by the resource's path under /registry, such as `configmaps`. */
 export type ObjectCounts = Readonly<Record<string, number>>
 
-/** Where Kubernetes keeps all objects. */
+/** The datastore key prefix of all Kubernetes objects. */
 export const REGISTRY = '/registry/'
 
-/** The datastore itself takes these away when their time is over. */
+/** Resources that the datastore deletes when their TTL expires. */
 const EXPIRE: ReadonlySet<string> = new Set(['events', 'masterleases'])
 
-/** Controllers take these away at any time. */
+/** Resources that controllers may delete at any time. */
 const COME_AND_GO: ReadonlySet<string> = new Set([
   'leases',
   'pods',
@@ -23,8 +20,8 @@ const COME_AND_GO: ReadonlySet<string> = new Set([
 ])
 
 /**
- * The resource of a key: its first part, with the second where the first names a group; null for what is no
- * object.
+ * Returns the resource of a datastore key: its first segment, plus the second if the first is an API group.
+ * Returns null if the key isn't an object.
  */
 export const resourceOf = (key: string): string | null => {
   const [first = '', second, ...rest] = key.startsWith(REGISTRY) ? key.slice(REGISTRY.length).split('/') : []
@@ -33,13 +30,13 @@ export const resourceOf = (key: string): string | null => {
   return rest.length === 0 ? null : `${first}/${second}`
 }
 
-/** True for a key whose object stays until somebody deletes it. */
+/** Returns true if a datastore key holds an object that doesn't expire. */
 export const stays = (key: string): boolean => {
   const resource = resourceOf(key)
   return resource !== null && !EXPIRE.has(resource)
 }
 
-/** Counts the keys of objects that stay. */
+/** Counts non-expiring objects by resource. */
 export const countObjects = (keys: readonly string[]): ObjectCounts => {
   const counts = new Map<string, number>()
   for (const key of keys) {
@@ -49,11 +46,11 @@ export const countObjects = (keys: readonly string[]): ObjectCounts => {
   return Object.fromEntries([...counts].toSorted(([a], [b]) => (a < b ? -1 : 1)))
 }
 
-/** The counts without what controllers take away while they run. */
+/** Drops the counts of resources that running controllers may delete. */
 export const atRest = (counts: ObjectCounts): ObjectCounts =>
   Object.fromEntries(Object.entries(counts).filter(([resource]) => !COME_AND_GO.has(resource)))
 
-/** Each resource of which fewer are there than there were, with both numbers, for people. */
+/** Describes each resource whose object count decreased, with the counts before and after. */
 export const fewer = (had: ObjectCounts, has: ObjectCounts): readonly string[] =>
   Object.entries(had).flatMap(([resource, count]) =>
     (has[resource] ?? 0) < count

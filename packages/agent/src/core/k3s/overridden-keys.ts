@@ -1,11 +1,11 @@
 import { yamlTopKeys } from '../parse/yaml-keys.ts'
 
-/** A config file beside ours, by its name without folder. */
+/** A k3s config drop-in file. `name` excludes the folder. */
 export type DropIn = { readonly name: string; readonly text: string }
 
 /**
- * Keys of our drop-in that a later one sets again, to the last file that does; k3s reads them in the order of
- * their names.
+ * Maps each key of Drover's drop-in that a later file overrides to the last such file. k3s reads drop-ins in
+ * name order.
  */
 export const overriddenKeys = (ours: DropIn, others: readonly DropIn[]): Readonly<Record<string, string>> => {
   const own = new Set(yamlTopKeys(ours.text))

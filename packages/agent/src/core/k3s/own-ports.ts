@@ -1,19 +1,19 @@
 import { ETCD_PORTS, type Role } from '@drover/protocol'
 
-/**
- * TCP ports that a role itself opens right at its start and that make it fail where something else holds
- * them.
- */
+/** The TCP ports that each k3s role binds at startup. k3s fails if one is already in use. */
 const PORTS: Readonly<Record<Role, readonly number[]>> = {
   server: [6443, 6444, 10248, 10249, 10250, 10256, 10257, 10258, 10259],
   agent: [6444, 10248, 10249, 10250, 10256],
 }
 
-/** A server has an etcd of its own where it makes a cluster of several or joins one. */
+/** A server runs embedded etcd if it initializes or joins a multi-server cluster. */
 const isMember = (role: Role, keys: readonly string[]): boolean =>
   role === 'server' && (keys.includes('cluster-init') || keys.includes('server'))
 
-/** Ports of a role by the keys of its config, without those that the config moves elsewhere. */
+/**
+ * Returns the ports that a k3s role needs, given its config keys. Ports that the config overrides are
+ * omitted.
+ */
 export const ownPorts = (role: Role, configKeys: readonly string[]): readonly number[] => {
   const moved = (port: number): boolean =>
     (port === 6443 && configKeys.includes('https-listen-port')) ||

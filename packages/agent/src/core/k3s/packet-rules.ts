@@ -1,8 +1,8 @@
-/** By this, as an extended regular expression, a rule or chain of k3s is known in what iptables-save prints. */
+/** An extended regular expression that matches k3s's rules and chains in iptables-save output. */
 export const OWN_RULE = 'KUBE-|CNI-|[Ff][Ll][Aa][Nn][Nn][Ee][Ll]'
 const IS_OWN = new RegExp(OWN_RULE)
 
-/** Tables of nftables that k3s's parts keep for themselves: kube-proxy, flannel, the plugin for host ports. */
+/** The nftables tables owned by k3s components: kube-proxy, flannel and the CNI host port plugin. */
 export const NFT_TABLES = [
   'ip kube-proxy',
   'ip6 kube-proxy',
@@ -12,10 +12,7 @@ export const NFT_TABLES = [
   'ip6 cni_hostport',
 ] as const
 
-/**
- * Which programs speak to the kernel's packet filter: what a host calls iptables, then either by its own
- * name.
- */
+/** The iptables commands to try: the host's default first, then the nft and legacy variants. */
 export const FRONT_ENDS = [
   'iptables',
   'ip6tables',
@@ -25,24 +22,26 @@ export const FRONT_ENDS = [
   'ip6tables-legacy',
 ] as const
 
-/** True where the output of iptables-save holds rules or chains of k3s. */
+/** Returns true if iptables-save output contains k3s rules or chains. */
 export const hasOwnRules = (saved: string): boolean =>
   saved.split('\n').some((line) => IS_OWN.test(line) && !line.startsWith('#'))
 
-/** The output of iptables-save without the rules and chains of k3s. */
+/** Removes k3s's rules and chains from iptables-save output. */
 export const withoutOwnRules = (saved: string): string =>
   saved
     .split('\n')
     .filter((line) => line.startsWith('#') || !IS_OWN.test(line))
     .join('\n')
 
-/** Tables that iptables makes in nftables on demand, and k3s has it make. */
+/** The nftables tables that iptables creates on demand when k3s uses it. */
 export const IPTABLES_TABLES = ['filter', 'nat', 'mangle'] as const
 
-/** Lines of a table, as nft lists it, that do nothing: chains without rules that accept. */
+/**
+ * Matches the lines of an nft table listing that have no effect, such as empty chains with an accept policy.
+ */
 export const IDLE_LINE = String.raw`^[[:space:]]*(#.*|\}|(table|chain) .*\{|type .* policy accept;)?$`
 const IS_IDLE = new RegExp(IDLE_LINE.replace('[[:space:]]', String.raw`\s`))
 
-/** Whether a table, as nft lists it, does nothing. */
+/** Returns true if an nft table listing has no effect on traffic. */
 export const doesNothing = (listed: string): boolean =>
   listed !== '' && listed.split('\n').every((line) => IS_IDLE.test(line))

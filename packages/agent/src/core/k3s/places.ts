@@ -3,8 +3,8 @@ import { K3S } from '@drover/protocol'
 const DB = '.metadata etcd etcd-* reset-flag snapshots state.db*'
 
 /**
- * What k3s writes into each of its folders, as patterns of the shell. Where such a folder is a link, somebody
- * chose the place and may have files there too: only these names go from it.
+ * Shell globs for the entries that k3s writes in each of its folders. A symlinked folder may also hold the
+ * user's files, so only these entries are deleted from it.
  */
 export const PLACES: Readonly<Record<string, string>> = {
   [K3S.data]: 'agent data server storage',
@@ -15,7 +15,7 @@ export const PLACES: Readonly<Record<string, string>> = {
   [`${K3S.data}/server`]:
     'agent-token before-etcd-* cred db db.* etc kine.sock* manifests node-token static tls tls-* token',
   [`${K3S.data}/server/db`]: DB,
-  // A restore gives the folder another name, and a link with it.
+  // A restore renames the db folder, or the symlink to it.
   [`${K3S.data}/server/db.*`]: DB,
   [`${K3S.data}/server/db/etcd`]: 'config member name',
   [`${K3S.data}/storage`]: 'pvc-*',
@@ -29,7 +29,10 @@ export const PLACES: Readonly<Record<string, string>> = {
   '/var/log/containers': '*_*_*.log',
 }
 
-/** Folders for people's own files and backups: one that is a link or a mount stays with all that is in it. */
+/**
+ * Folders that hold the user's own files and backups. If one is a symlink or a mount, uninstall keeps it with
+ * all its contents.
+ */
 export const PEOPLES_PLACES: readonly string[] = [
   K3S.images,
   `${K3S.data}/server/manifests`,
@@ -43,17 +46,24 @@ const matches = (globs: string, name: string): boolean =>
       new RegExp(`^${glob.replaceAll('.', String.raw`\.`).replaceAll('*', '[^/]*')}$`).test(name),
     )
 
-/** Tells by its name whether k3s wrote what is in this folder; null for a folder that the table does not know. */
+/**
+ * Returns a predicate that tests whether k3s wrote an entry of this folder, or null if the folder is unknown.
+ */
 export const writtenIn = (folder: string): ((name: string) => boolean) | null => {
   const found = Object.entries(PLACES).find(([place]) => matches(place, folder))
   return found === undefined ? null : (name) => matches(found[1], name)
 }
 
-/** Folders that k3s cannot have for itself, wherever a link leads; homes come from /etc/passwd. */
+/**
+ * System folders that are never treated as belonging to k3s, even when a symlink points at them. Home folders
+ * are read from /etc/passwd.
+ */
 export const SYSTEM_FOLDERS =
   '/ /bin /boot /dev /etc /home /lib /lib64 /media /opt /proc /root /run /sbin /srv /sys /tmp /usr /usr/local /var /var/cache /var/lib /var/log /var/opt /var/spool /var/tmp'
 
-/** Whether a folder belongs to the system or, by the text of /etc/passwd, is somebody's home. */
+/**
+ * Returns true if a folder is a system folder, or a home folder according to the given /etc/passwd contents.
+ */
 export const isSomebodys = (folder: string, passwd: string): boolean =>
   SYSTEM_FOLDERS.split(' ').includes(folder) ||
   passwd.split('\n').some((line) => line.split(':')[5] === folder)

@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import { jsonAs } from '../parse/json-as.ts'
 
-/** What the container runtime notes of a pod's network, for its removal. */
+/** The CNI result that the container runtime caches so that it can tear down a pod's network. */
 const CacheSchema = z.lazy(() =>
   z.object({
     containerId: z.string(),
@@ -21,7 +21,7 @@ const NetworkSchema = z.lazy(() =>
   }),
 )
 
-/** A pod to which ports of its host lead, with all that CNI's portmap takes to lead them there once more. */
+/** A pod with host ports, and the input that the CNI portmap plugin needs to recreate their rules. */
 export type PortMapping = {
   readonly id: string
   readonly netns: string
@@ -31,8 +31,8 @@ export type PortMapping = {
 }
 
 /**
- * From a file of /var/lib/cni/results; null where its pod has no host ports, or another plugin leads them
- * there.
+ * Parses a file in /var/lib/cni/results. Returns null if the pod has no host ports or a plugin other than
+ * portmap handles them.
  */
 export const portMappingOf = (text: string, decodeBase64: (text: string) => string): PortMapping | null => {
   const cached = jsonAs(CacheSchema, text)

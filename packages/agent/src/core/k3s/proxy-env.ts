@@ -1,12 +1,12 @@
 import { type K3sConfig, parseProxy, type Proxies, shownProxy } from '@drover/protocol'
 import { OURS } from './unit.ts'
 
-/** Where nodes, pods and services are, and so the registries among them. */
+/** The ranges and domains of nodes, pods and services. Registries there are reached without the proxy. */
 const INSIDE = '127.0.0.0/8 10.0.0.0/8 172.16.0.0/12 192.168.0.0/16 fc00::/7 .svc .cluster.local'
 
 /**
- * The environment by which k3s's containerd pulls images through the host's proxies. The prefix keeps them
- * from k3s itself, whose servers and kubelets talk to each other directly.
+ * Renders the environment that makes k3s's containerd pull images through the host's proxies. The CONTAINERD_
+ * prefix keeps k3s itself from using them, because servers and kubelets must connect directly.
  */
 export const renderProxyEnv = ({ http, https, except }: Proxies, config: K3sConfig): string => {
   const own = ['cluster-cidr', 'service-cidr', 'node-ip'].flatMap((key) => config[key] ?? [])
@@ -19,7 +19,7 @@ export const renderProxyEnv = ({ http, https, except }: Proxies, config: K3sConf
   return [OURS, ...(http === '' && https === '' ? [] : lines), ''].join('\n')
 }
 
-/** With scheme and port, since those that Go leaves out are others than curl's. */
+/** Makes the proxy's scheme and port explicit, because Go's defaults differ from curl's. */
 const whole = (text: string): string => {
   const proxy = parseProxy(text)
   if (proxy === null) return text

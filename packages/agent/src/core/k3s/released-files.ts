@@ -4,21 +4,24 @@ import { renderKillall } from './killall-script.ts'
 import { renderUninstall } from './uninstall-script.ts'
 import { OURS, renderUnit } from './unit.ts'
 
-/** Drover's own marks in what it writes in k3s's shape. */
+/** Removes the Drover-specific lines from a generated unit or script. */
 const plain = (text: string): string =>
   text
     .split('\n')
     .filter((line) => line !== OURS && !line.startsWith('ExecStartPost='))
     .join('\n')
 
-/** What only Drover sets: its schedules take k3s's snapshots, and the tokens lie in files of its own. */
+/**
+ * Config keys that only make sense under Drover, which schedules the snapshots and keeps the tokens in its
+ * own files.
+ */
 const DROPPED = /^(?:etcd-disable-snapshots|token-file|agent-token-file): .*\n/gm
 
 const HEAD = '# The settings of k3s: changes take effect when it is restarted.\n'
 
 /**
- * The text of the config file that takes the place of our drop-in: the same settings, with k3s's own
- * snapshots turned on again.
+ * Renders the config file that replaces Drover's drop-in when a host is released from management. It has the
+ * same settings, with k3s's built-in snapshots re-enabled.
  */
 export const releasedConfig = (dropIn: string, role: Role): string => {
   const settings = dropIn.replace(/^#.*\n/, '').replaceAll(DROPPED, '')
@@ -29,7 +32,7 @@ export const releasedConfig = (dropIn: string, role: Role): string => {
   return `${HEAD}${settings}${tokens}`
 }
 
-/** The unit and the scripts of a role, as they are where Drover is not. */
+/** Returns the unit and scripts for a k3s role that Drover no longer manages. */
 export const releasedFiles = (role: Role): readonly WantedFile[] => [
   { path: K3S.killall, text: plain(renderKillall()), mode: 0o755 },
   { path: uninstallOf(role), text: plain(renderUninstall(role)), mode: 0o755 },

@@ -1,6 +1,6 @@
 import { DROVER, K3S, ROUTE, uninstallOf, unitFileOf, VIP } from '@drover/protocol'
 
-/** Links that k3s, its flannel and Drover's own default route make. */
+/** The network interfaces created by k3s, flannel and Drover's dummy default route. */
 export const K3S_LINKS = [
   'cni0',
   'flannel.1',
@@ -12,8 +12,8 @@ export const K3S_LINKS = [
 ] as const
 
 /**
- * Folders that only k3s fills; they go with all that is in them, but what people mounted there or put behind
- * a link.
+ * Folders that only k3s writes to. Uninstall deletes them, except for anything that the user mounted or
+ * symlinked there.
  */
 export const K3S_FOLDERS = [
   K3S.data,
@@ -25,7 +25,7 @@ export const K3S_FOLDERS = [
   '/var/log/containers',
 ] as const
 
-/** Files that Drover or k3s wrote into folders where people have files too. */
+/** Files that Drover or k3s wrote to folders that also hold the user's files. */
 export const K3S_FILES = [
   K3S.dropIn,
   K3S.adopted,
@@ -47,7 +47,7 @@ export const K3S_FILES = [
   K3S.binary,
 ] as const
 
-/** Marks of Drover about k3s, without the claim, which goes last. */
+/** Drover's marker files for k3s. The claim isn't listed, because it is deleted last. */
 export const K3S_MARKS = [
   DROVER.schedules,
   DROVER.fired,
@@ -59,7 +59,7 @@ export const K3S_MARKS = [
   `${DROVER.state}/previous/k3s`,
 ] as const
 
-/** Folders in which people may have files: removed only where they are empty afterwards. */
+/** Folders that may hold the user's files. Uninstall removes them only if they are empty. */
 export const SHARED_FOLDERS = [
   K3S.dropIns,
   '/etc/rancher/k3s',
@@ -72,7 +72,7 @@ export const SHARED_FOLDERS = [
   `${DROVER.state}/previous`,
 ]
 
-/** Beginnings of the mount points that k3s's containers, pods and plugins make. */
+/** Prefixes of the mount points created by k3s's containers, pods and plugins. */
 const OWN_MOUNTS = [
   '/run/k3s/containerd',
   '/var/lib/kubelet/pods/',
@@ -80,25 +80,28 @@ const OWN_MOUNTS = [
   '/run/netns/cni-',
 ] as const
 
-/** Whether a path is in a folder, however deep. */
+/** Returns true if a path is inside a folder, at any depth. */
 export const isBelow = (path: string, folder: string): boolean =>
   path.startsWith(folder === '/' ? folder : `${folder}/`)
 
-/** Folders of k3s, each with where it is once all links on the way are followed. */
+/** Pairs each k3s folder with its real path after resolving symlinks. */
 export type Whereabouts = readonly (readonly [folder: string, real: string])[]
 
-/** A path as k3s names it: the kernel tells of mounts and programs by where they really are. */
+/**
+ * Converts a real path back to the path that k3s uses. The kernel reports mounts and executables with
+ * symlinks resolved.
+ */
 export const asNamed = (where: Whereabouts, path: string): string => {
   const holding = where.filter(([, real]) => path === real || isBelow(path, real))
   const [folder, real] = holding.toSorted(([, a], [, b]) => b.length - a.length)[0] ?? ['', '']
   return `${folder}${path.slice(real.length)}`
 }
 
-/** Mounts that k3s made, the deepest (and latest) first. */
+/** Returns the mounts created by k3s, deepest and newest first. */
 export const ownMounts = (mounts: readonly string[], where: Whereabouts = []): readonly string[] =>
   mounts.filter((point) => OWN_MOUNTS.some((own) => asNamed(where, point).startsWith(own))).toReversed()
 
-/** A process as the search for k3s's processes sees it. */
+/** The process details needed to find k3s's processes. */
 export type Seen = {
   readonly pid: number
   readonly parent: number
@@ -107,9 +110,9 @@ export type Seen = {
 }
 
 /**
- * Pids of what k3s left: programs from below its data folder, and all their descendants. A k3s in a container
- * (k3d) has the same paths and is somebody else's. Children come before their parents: ended in this order,
- * what is left is always still found by its parent.
+ * Returns the PIDs of programs run from k3s's data folder, and of their descendants. A k3s inside a container
+ * (k3d) has the same paths and is excluded. Children come first, so that after an interrupted kill the rest
+ * can still be found through their parents.
  */
 export const k3sTree = (processes: readonly Seen[], where: Whereabouts = []): readonly number[] => {
   const found = new Set(

@@ -9,7 +9,7 @@ const NOISE = [
 ]
 const prepare = 'Error: preparing server: failed to bootstrap cluster data:'
 
-/** What a server logs, again and again, while it waits to be taken in. */
+/** Lines that a server logs repeatedly while it waits to join etcd. */
 const WAITING = [
   'Waiting for other members to finish joining etcd cluster: etcdserver: too many learner members in cluster',
   'Waiting for other members to finish joining etcd cluster: etcdserver: unhealthy cluster',

@@ -1,12 +1,12 @@
 import type { ErrorCode } from '@drover/protocol'
 
 /**
- * What k3s's log says of a start that does not come up. `words`: the same for people, empty where k3s's own
- * say enough.
+ * A k3s startup failure found in its log. `explanation` is for users, and is empty if the log line is clear
+ * enough.
  */
 export type StartFault = { readonly code: ErrorCode; readonly line: string; readonly words: string }
 
-/** `patience`: how many such lines are needed before they are believed. */
+/** `minOccurrences` is the number of matching lines needed before the fault is reported. */
 type Known = {
   readonly code: ErrorCode
   readonly pattern: RegExp
@@ -16,10 +16,12 @@ type Known = {
 
 const REFUSED = /newer than datastore and could cause/
 
-/** True where k3s ended because of files that it wants to be rid of first. */
+/**
+ * Returns true if k3s exited because files on disk are newer than the datastore and must be removed first.
+ */
 export const refusesFiles = (said: string | null): boolean => said !== null && REFUSED.test(said)
 
-/** Lines that k3s v1.36 was seen to print (its own words), from the surest to the vaguest. */
+/** Error lines observed from k3s v1.36, ordered from most to least specific. */
 const KNOWN: readonly Known[] = [
   {
     code: 'k3s.bootstrap-cut',
@@ -41,7 +43,7 @@ const KNOWN: readonly Known[] = [
   },
   { code: 'k3s.start', pattern: /Node password rejected/, patience: 3 },
   { code: 'k3s.port', pattern: /(?:level=fatal|panic).*address already in use/, patience: 1 },
-  // of a server that joins
+  // Faults of a joining server.
   {
     code: 'k3s.node-name',
     pattern: /duplicate node name found/,
@@ -79,7 +81,7 @@ const KNOWN: readonly Known[] = [
     pattern: /level=fatal.*(?:yaml:|flag provided but not defined|no default routes found)/,
     patience: 1,
   },
-  // a part of k3s ended, and k3s with it: often after READY, with exit code 0
+  // A k3s component exited and took k3s down, often after READY and with exit code 0.
   {
     code: 'k3s.start',
     pattern: /failed to validate kubelet (?:configuration|flags)|invalid kernel flag/,
@@ -91,20 +93,20 @@ const KNOWN: readonly Known[] = [
 
 const NEWER = /msg="([^"]+) newer than datastore and could cause/
 
-/** The files that k3s, by its log, finds newer than what the datastore has of them. */
+/** Parses the files that k3s's log reports as newer than the datastore's versions. */
 export const newerFiles = (log: string): readonly string[] => NEWER.exec(log)?.[1]?.split(', ') ?? []
 
 const MISMATCHED = /critical configuration mismatched: ([\w.[\]-]+)/
 
-/** The settings that k3s names one by one before it ends because of them. */
+/** Lists the mismatched settings that k3s logs one by one before it exits. */
 const mismatched = (lines: readonly string[]): string => {
   const named = lines.flatMap((line) => MISMATCHED.exec(line)?.[1] ?? [])
   return named.length === 0 ? '' : ` (${[...new Set(named)].join(', ')})`
 }
 
 /**
- * The fault that a log shows, or null where it shows none (yet): a vague line must come again before it
- * counts.
+ * Returns the startup fault that a k3s log shows, or null if there is none yet. Less specific lines must
+ * repeat before they count.
  */
 export const startFault = (lines: readonly string[]): StartFault | null => {
   for (const { code, pattern, patience, words = '' } of KNOWN) {
@@ -118,7 +120,7 @@ export const startFault = (lines: readonly string[]): StartFault | null => {
 
 const NOTED = /level=(?:info|warning|error|fatal) msg="((?:[^"\\]|\\.)*)"/
 
-/** The message of the last line that says something, for people, at most 200 characters. */
+/** Returns the last message in a k3s log, truncated to 200 characters. */
 export const lastSaid = (lines: readonly string[]): string =>
   (lines.map((line) => NOTED.exec(line)?.[1]).findLast((message) => message !== undefined) ?? '')
     .replaceAll(/\\(.)/g, '$1')

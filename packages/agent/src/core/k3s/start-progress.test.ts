@@ -4,7 +4,7 @@ import { startProgress, withProgress } from './start-progress.ts'
 const line = (text: string, more = ''): string =>
   `time="2026-11-21T09:42:03Z" level=info msg=${JSON.stringify(text)}${more}`
 
-/** What k3s v1.36 logs when there is nothing to tell anybody, also as the last line for minutes. */
+/** Uninformative lines from k3s v1.36. Any of them can be the last line for minutes. */
 const NOISE = [
   line('Run: k3s kubectl'),
   line('Event occurred', ' kind=Node logger=k3s message="Node and CA certificates are OK"'),

@@ -1,11 +1,11 @@
 import { lastSaid } from './start-faults.ts'
 
 /**
- * What k3s does or waits for, by the lines of its log that say so (its own words, seen with v1.36); the last
- * such line holds. Whatever else it logs, hundreds of lines a start, tells people nothing.
+ * Maps k3s log messages (observed with v1.36) to the startup stage that they indicate. The last match wins,
+ * and the hundreds of other startup lines are ignored.
  */
 const STAGES: readonly (readonly [RegExp, string])[] = [
-  // what a server that joins waits for goes by itself, in five minutes at most where another learner is lost
+  // These waits of a joining server resolve automatically, within five minutes if another learner is stuck.
   [/too many learner members/, 'another server is joining, and etcd takes only one learner at a time'],
   [/unhealthy cluster/, 'etcd accepts no new member until all voters have been connected for a while'],
   [/^Waiting for other members to finish joining/, 'other servers have to finish joining first'],
@@ -14,7 +14,7 @@ const STAGES: readonly (readonly [RegExp, string])[] = [
     /^Failed to (?:test etcd connection|check local etcd status).*(?:connection refused|handshake failed)/,
     "its etcd isn't responding yet; when it joins, it first has to hear from the others on TCP 2380",
   ],
-  // an agent tries again every 2 s
+  // A k3s agent retries every 2 s.
   [
     /^(?:Failed to validate connection to cluster|Waiting to retrieve agent configuration)/,
     "the server it joins through isn't answering it yet",
@@ -37,7 +37,7 @@ const stageOf = (line: string): string | undefined => {
   return STAGES.find(([pattern]) => pattern.test(message))?.[1]
 }
 
-/** What a start of k3s does or waits for now, for people; empty where its log does not say. */
+/** Describes what a starting k3s is doing or waiting for. Returns '' if its log doesn't show that. */
 export const startProgress = (lines: readonly string[]): string => {
   for (const line of lines.toReversed()) {
     const stage = stageOf(line)
@@ -46,6 +46,6 @@ export const startProgress = (lines: readonly string[]): string => {
   return ''
 }
 
-/** What is said of a start, with how far k3s is where its log tells. */
+/** Appends the k3s startup stage to a message, if the log shows one. */
 export const withProgress = (text: string, lines: readonly string[]): string =>
   [text, startProgress(lines)].filter((part) => part !== '').join(': ')

@@ -1,23 +1,23 @@
-/** k3s's two users, each with a token of its own. */
+/** The two k3s users, each of which has its own token. */
 export type TokenUser = 'server' | 'node'
 
 const WHOLE = /^K10([0-9a-f]{64})::(?:server|node):/
 
-/** The CA that a token names, as k3s hashes it; null for a bare one. */
+/** Returns the CA hash in a secure-format k3s token, or null for a short token. */
 export const caOf = (token: string): string | null => WHOLE.exec(token)?.[1] ?? null
 
-/** The secret alone, which is what a token opens things by. */
+/** Strips the CA hash and user from a k3s token, leaving only the secret. */
 export const bareToken = (token: string): string => token.replace(WHOLE, '')
 
 /**
- * The token in the form in which k3s sends it to no server with another CA; bare where the CA isn't known. A
- * server takes both forms for the same token.
+ * Returns the token in k3s's secure format, which k3s only sends to a server with a matching CA. Returns the
+ * short format if the CA is unknown. Servers accept both.
  */
 export const wholeToken = (token: string, user: TokenUser, ca: string | null = null): string =>
   ca === null ? bareToken(token) : `K10${ca}::${user}:${bareToken(token)}`
 
 const quoted = (field: string): string => (/[",\s]/.test(field) ? `"${field.replaceAll('"', '""')}"` : field)
 
-/** k3s's list of users, one a line as `password,name,name,role`, with another token of the user server. */
+/** Replaces the `server` user's token in k3s's passwd file, whose lines are `password,name,name,role`. */
 export const withServerToken = (list: string, token: string): string =>
   list.replace(/^.*(?=,server,server,)/m, () => quoted(token))

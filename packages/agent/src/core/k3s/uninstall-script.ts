@@ -4,8 +4,8 @@ import { OURS } from './unit.ts'
 import { WIPE_FUNCTIONS, WIPED } from './wipe-script.ts'
 
 /**
- * Text of k3s-uninstall.sh or k3s-agent-uninstall.sh, for people who want k3s gone without Drover. POSIX sh;
- * keeps /etc/rancher/node/password as k3s's own installer does, and files that Drover did not write.
+ * Renders k3s-uninstall.sh or k3s-agent-uninstall.sh (POSIX sh), for removing k3s without Drover. It keeps
+ * files that Drover didn't write and, like the upstream script, /etc/rancher/node/password.
  */
 export const renderUninstall = (role: Role): string => `#!/bin/sh
 ${OURS}

@@ -3,21 +3,21 @@ import { DROVER, K3S, type Role, unitOf } from '@drover/protocol'
 const MARKS = `/bin/sh -c 'touch ${DROVER.wasActive}'`
 
 /**
- * A unit as it was written at first: with what has changed since then nothing runs otherwise, so that k3s
- * isn't restarted for it.
+ * Converts a k3s unit to the text that the first Drover release wrote. The differences don't affect how k3s
+ * runs, so they must not trigger a restart.
  */
 export const asAtFirst = (unit: string): string => unit.replace(MARKS, `/usr/bin/touch ${DROVER.wasActive}`)
 
-/** First line of every file that Drover writes in k3s's shape: by it the file is known as ours. */
+/** The header line that identifies a unit file or script as written by Drover. */
 export const OURS = '# Written by Drover; changes here are overwritten.'
 
-/** True for the text of a unit file or script that Drover wrote. */
+/** Returns true if a unit file or script was written by Drover. */
 export const unitIsOurs = (text: string): boolean => text.includes(OURS)
 
 /**
- * The unit of a role, with the settings that k3s's own installer gives it. Settings live in config.yaml, so
- * the command has no flags. The mark made after the first READY tells for ever that this host once was a
- * working member.
+ * Renders the systemd unit for a k3s role, with the same settings as the upstream installer. The command has
+ * no flags, because settings live in config.yaml. A marker file created after the first READY records that
+ * this host was once a working member.
  */
 export const renderUnit = (role: Role): string => `${OURS}
 [Unit]

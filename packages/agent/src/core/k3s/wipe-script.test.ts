@@ -36,7 +36,7 @@ const filesIn = (folder: string): readonly string[] =>
     .map((entry) => `${entry.parentPath}/${entry.name}`.slice(held.root.length + 1))
     .toSorted()
 
-/** Runs functions of the script on a data folder in a temporary one. */
+/** Runs the script's functions against a temporary data folder. */
 const run = (call: string) =>
   spawnSync('sh', ['-uc', `DATA="$1/k3s"; ${WIPE_FUNCTIONS}\n${call}`, 'sh', held.root], { encoding: 'utf8' })
 

@@ -2,21 +2,20 @@ import { K3S } from '@drover/protocol'
 import { PEOPLES_PLACES, PLACES, SYSTEM_FOLDERS } from './places.ts'
 import { K3S_FOLDERS } from './remains.ts'
 
-/** A path as a pattern of the shell, with the data folder that the script was given. */
+/** Converts a path to a shell pattern that uses the script's $DATA folder. */
 const shown = (path: string): string => path.replace(K3S.data, '"$DATA"')
 
 const table = Object.entries(PLACES)
   .flatMap(([place, names]) => [
-    // In a pattern of the shell a star matches slashes too.
+    // In a shell `case` pattern, `*` also matches slashes.
     ...(place.includes('*') ? [`        ${shown(place)}/*) ;;`] : []),
     `        ${shown(place)}) echo '${names}' ;;`,
   ])
   .join('\n')
 
 /**
- * Functions of a POSIX script that finds and removes k3s's files as the step `k3s.uninstall` does:
- * `refuse_misled` ends it where a link leads to a folder of the system, `wipe PATH` removes. They need
- * $DATA.
+ * POSIX sh functions that remove k3s's files like the `k3s.uninstall` step. `refuse_misled` exits if a
+ * symlink points to a system folder, and `wipe PATH` deletes. Both need $DATA.
  */
 export const WIPE_FUNCTIONS = `# What k3s writes into each of its folders.
 written() {
@@ -85,5 +84,5 @@ wipe() {
 }
 `
 
-/** Folders that `wipe` is called with. */
+/** The folders that the uninstall script passes to `wipe`. */
 export const WIPED = K3S_FOLDERS.map(shown).join(' ')

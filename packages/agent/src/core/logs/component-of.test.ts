@@ -4,7 +4,7 @@ import type { Writer } from './journal-entry.ts'
 
 const ANY = 'apiserver scheduler controller-manager kubelet'
 
-/** Lines of k3s v1.36.2 as its journals had them, cut short. */
+/** Truncated journal lines captured from k3s v1.36.2. */
 const SERVER: readonly (readonly [component: string, text: string])[] = [
   ['k3s', 'time="2026-11-21T09:38:21Z" level=info msg="Acquiring lock file /var/lib/rancher/k3s/data/.lock"'],
   [
@@ -42,7 +42,7 @@ const SERVER: readonly (readonly [component: string, text: string])[] = [
   ],
 ]
 
-/** Lines of the same form that no capture has. */
+/** Synthetic lines in the same format. */
 const OTHERS: readonly (readonly [component: string, text: string])[] = [
   ['scheduler', 'E1121 09:38:29.528093     104 schedule_one.go:1110] "Error scheduling pod; retrying"'],
   ['k3s', 'panic: runtime error: invalid memory address or nil pointer dereference'],

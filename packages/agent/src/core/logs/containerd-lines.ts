@@ -1,9 +1,6 @@
 import type { LogLine } from '@drover/protocol'
 
-/**
- * The lines of containerd's own log, in which each says when it was written; one that does not goes on from
- * the line before.
- */
+/** Parses containerd's log file. A line without a timestamp inherits the previous line's. */
 export const containerdLines = (text: string): readonly LogLine[] => {
   let at = 0
   return text.split('\n').flatMap((line) => {

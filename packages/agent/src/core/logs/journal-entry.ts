@@ -1,16 +1,13 @@
-/**
- * Who wrote a line into the journal of k3s: a server or an agent, systemd about its unit, or the journal
- * itself.
- */
+/** The source of a line in k3s's systemd journal: a k3s server or agent, systemd, or journald itself. */
 export type Writer = 'server' | 'agent' | 'systemd' | 'journal'
 
-/** One line of the journal of k3s; `at` in ms since 1970. */
+/** One line of k3s's systemd journal. `at` is Unix time in ms. */
 export type JournalEntry = { readonly at: number; readonly writer: Writer; readonly text: string }
 
-/** The fields that {@link readEntry} needs beside those that journalctl always gives. */
+/** The fields that {@link parseJournalEntry} needs in addition to those that journalctl always prints. */
 export const ENTRY_FIELDS = 'MESSAGE,_SYSTEMD_UNIT,SYSLOG_IDENTIFIER'
 
-/** An entry as `journalctl -o json` prints it; null for a line that is none. */
+/** Parses one line of `journalctl -o json` output. Returns null if it isn't a valid entry. */
 export const readEntry = (line: string): JournalEntry | null => {
   const fields = parse(line)
   const at = Math.floor(Number(fields['__REALTIME_TIMESTAMP']) / 1000)
@@ -27,7 +24,7 @@ const parse = (line: string): Readonly<Record<string, unknown>> => {
   }
 }
 
-/** journalctl gives a message with escapes for a terminal, or with bytes that are no text, as a list of bytes. */
+/** journalctl prints a message as a byte array if it contains terminal escapes or invalid text. */
 const textOf = (message: unknown): string | null => {
   if (typeof message === 'string') return message
   if (!Array.isArray(message)) return null

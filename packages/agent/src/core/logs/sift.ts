@@ -2,12 +2,15 @@ import type { LogComponent, LogLine } from '@drover/protocol'
 import { componentsOf } from './component-of.ts'
 import type { JournalEntry } from './journal-entry.ts'
 
-/** Takes the entries of a journal, the newest first, and gives the lines that it has made out by then. */
+/**
+ * A stateful filter that takes journal entries newest first and returns the log lines that are complete so
+ * far.
+ */
 export type Sift = (entry: JournalEntry) => readonly LogLine[]
 
 /**
- * Picks out the lines of one component. Lines that go on from an older one wait for it; where lines were lost
- * it says so, whatever is asked for.
+ * Creates a filter for one component's log lines. Continuation lines are buffered until their first line
+ * arrives, and gaps in the journal are always reported.
  */
 export const siftFor = (component: LogComponent): Sift => {
   let waiting: readonly JournalEntry[] = []

@@ -1,8 +1,8 @@
 import type { LogComponent } from '@drover/protocol'
 
 /**
- * Source files of Kubernetes 1.36 that write log lines, by the component that they belong to; a name may end
- * with anything after `*`. Libraries that several components have in them are in no list.
+ * The Kubernetes 1.36 source files that write log lines, by component. `*` is a wildcard, and libraries
+ * shared by several components aren't listed.
  */
 const FILES: readonly (readonly [component: LogComponent, names: string])[] = [
   [
@@ -40,7 +40,7 @@ const FILES: readonly (readonly [component: LogComponent, names: string])[] = [
      writers finisher lease deleted_kinds corrupt_obj* get delete patch response transformer envelope
      handler cache timeout status`,
   ],
-  // kube-proxy, flannel and the network policies have no name of their own to ask for
+  // kube-proxy, flannel and the network policy controller can't be selected separately, so they count as k3s.
   [
     'k3s',
     `proxier server_linux ipset supported service_health proxy_health endpointslicecache servicechangetracker bounded_frequency*

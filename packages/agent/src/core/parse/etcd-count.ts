@@ -2,15 +2,15 @@ import * as z from 'zod'
 import { EtcdNumberSchema } from './etcd-gateway.ts'
 import { jsonAs } from './json-as.ts'
 
-/** How many keys there are, and at which revision of etcd. */
+/** The number of keys in etcd at a given revision. */
 export type EtcdCount = { readonly count: number; readonly revision: number }
 
-/** The gateway leaves out what is zero. */
+/** etcd's gRPC gateway omits zero values. */
 const CountSchema = z.lazy(() =>
   z.object({ header: z.object({ revision: EtcdNumberSchema }), count: EtcdNumberSchema }),
 )
 
-/** What a member says to a /v3/kv/range that only counts; null where it is no such answer. */
+/** Parses the response to a count-only /v3/kv/range request. Returns null if it is invalid. */
 export const parseEtcdCount = (text: string): EtcdCount | null => {
   const read = jsonAs(CountSchema, text)
   return read === null ? null : { count: read.count, revision: read.header.revision }

@@ -3,27 +3,26 @@ import { jsonAs } from './json-as.ts'
 import { shortText } from './short-text.ts'
 
 /**
- * An id as etcd's gateway gives it: 64 bits as decimal text. A bare number would have been rounded by now, so
- * it is none.
+ * A 64-bit etcd ID as a decimal string. A JSON number is rejected, because parsing would already have rounded
+ * it.
  */
 export const EtcdIdSchema = z.lazy(() => z.string().regex(/^(?:0|[1-9][0-9]{0,19})$/))
 
 /**
- * A number of 64 bits as etcd's gateway gives it, as far as a number of ours holds it; left out where it is
- * zero.
+ * A 64-bit number from etcd's gRPC gateway, limited to safe integers. The gateway omits it when it is zero.
  */
 export const EtcdNumberSchema = z.lazy(() => EtcdIdSchema.default('0').transform(Number).pipe(z.int()))
 
 const RefusalSchema = z.lazy(() => z.object({ message: z.string() }))
 
 /**
- * etcd's own words in an answer that is a refusal, at most 200 characters; the answer itself where it has
- * another form.
+ * Returns the message of an etcd error response, or the raw response if it has another format, truncated to
+ * 200 characters.
  */
 export const etcdWords = (text: string): string =>
   shortText((jsonAs(RefusalSchema, text)?.message ?? text).trim(), 200)
 
 const HealthSchema = z.lazy(() => z.object({ health: z.literal('true') }))
 
-/** Whether an answer of /health says that the member is healthy. */
+/** Returns true if an etcd /health response reports a healthy member. */
 export const parseEtcdHealth = (text: string): boolean => jsonAs(HealthSchema, text) !== null

@@ -4,10 +4,12 @@ import { EtcdIdSchema } from './etcd-gateway.ts'
 import { jsonAs } from './json-as.ts'
 import { shortText } from './short-text.ts'
 
-/** A member as one of the members sees it; ids are decimal text, `name` is empty until it was started. */
+/**
+ * An entry in etcd's member list. IDs are decimal strings, and `name` is empty until the member has started.
+ */
 export type ListedMember = NonNullable<EtcdFact['members']>[number]
 
-/** The gateway leaves out what is zero, false or empty. */
+/** etcd's gRPC gateway omits zero, false and empty values. */
 const ListSchema = z.lazy(() =>
   z.object({
     members: z.array(
@@ -23,12 +25,12 @@ const ListSchema = z.lazy(() =>
 
 const LONGEST = 300
 
-/** Members name themselves. */
+/** Members choose their own names, so the length must be limited. */
 const short = (text: string): string => shortText(text, LONGEST)
 
 /**
- * The members, by name and id, that /v3/cluster/member/list gives; null where it is no such answer, an id in
- * it is no text, or there are more than can be told.
+ * Parses a /v3/cluster/member/list response, sorted by name and ID. Returns null if it is invalid, has a
+ * non-string ID, or has more members than a host report allows.
  */
 export const parseEtcdMembers = (text: string): readonly ListedMember[] | null => {
   const read = jsonAs(ListSchema, text)

@@ -4,18 +4,18 @@ import { jsonAs } from './json-as.ts'
 
 const number = () => EtcdIdSchema.transform(Number).pipe(z.int())
 
-/** The gateway leaves out what is zero or empty. */
+/** etcd's gRPC gateway omits zero and empty values. */
 const RangeSchema = z.lazy(() =>
   z.object({ count: number().default(0), kvs: z.array(z.object({ create_revision: number() })).default([]) }),
 )
 
 /**
- * How many keys a range holds, and at which revision of etcd the first of those that came along was made;
- * null where none came.
+ * The number of keys in an etcd range, and the create revision of the first key returned (null if none was
+ * returned).
  */
 export type EtcdRange = { readonly count: number; readonly madeAt: number | null }
 
-/** What a member says to /v3/kv/range; null where it is no such answer. */
+/** Parses a /v3/kv/range response. Returns null if it is invalid. */
 export const parseEtcdRange = (text: string): EtcdRange | null => {
   const read = jsonAs(RangeSchema, text)
   return read === null ? null : { count: read.count, madeAt: read.kvs[0]?.create_revision ?? null }

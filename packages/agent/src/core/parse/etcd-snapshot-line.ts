@@ -2,10 +2,7 @@ import * as z from 'zod'
 import { etcdWords } from './etcd-gateway.ts'
 import { jsonAs } from './json-as.ts'
 
-/**
- * A line of the answer to /v3/maintenance/snapshot: a piece of the copy in base64, or why there is no more of
- * it.
- */
+/** One line of the /v3/maintenance/snapshot stream: a base64 chunk of the snapshot, or an error. */
 export type SnapshotLine =
   | { readonly is: 'piece'; readonly base64: string }
   | { readonly is: 'refused'; readonly words: string }
@@ -13,7 +10,10 @@ export type SnapshotLine =
 const PieceSchema = z.lazy(() => z.object({ result: z.object({ blob: z.string().default('') }) }))
 const RefusedSchema = z.lazy(() => z.object({ error: z.object({ message: z.string() }) }))
 
-/** Reads one line, without its end; a line of any other form is a refusal in its own words. */
+/**
+ * Parses one line of etcd's snapshot stream, without its newline. An unrecognized line is treated as an error
+ * message.
+ */
 export const parseSnapshotLine = (line: string): SnapshotLine => {
   const piece = jsonAs(PieceSchema, line)
   if (piece !== null) return { is: 'piece', base64: piece.result.blob }

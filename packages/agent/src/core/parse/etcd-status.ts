@@ -3,9 +3,9 @@ import { EtcdIdSchema, EtcdNumberSchema } from './etcd-gateway.ts'
 import { jsonAs } from './json-as.ts'
 
 /**
- * In bytes: what the data take, their file with what is free inside it, and how large etcd lets that become;
- * null: it is too old to say. `full`: the ids of the members whose file was to become larger; from then on
- * none takes new data. Empty too where something else is wrong as well.
+ * An etcd member's database size in bytes: in use, on disk, and its quota (null if etcd is too old to report
+ * it). `full` lists the IDs of members with a NOSPACE alarm, which blocks all writes. It is empty if any
+ * other error is also reported.
  */
 export type EtcdSpace = {
   readonly used: number
@@ -15,7 +15,7 @@ export type EtcdSpace = {
 }
 
 /**
- * What an etcd member says of itself; ids are decimal text, `leader` is null where it knows of none,
+ * An etcd member's status. IDs are decimal strings, `leader` is null if the member knows no leader, and
  * `revision` is that of its data.
  */
 export type EtcdStatus = {
@@ -27,7 +27,7 @@ export type EtcdStatus = {
   readonly space: EtcdSpace
 }
 
-/** The gateway leaves out what is zero, false or empty. */
+/** etcd's gRPC gateway omits zero, false and empty values. */
 const StatusSchema = z.lazy(() =>
   z.object({
     header: z.object({ member_id: EtcdIdSchema, revision: EtcdNumberSchema }),
@@ -41,11 +41,11 @@ const StatusSchema = z.lazy(() =>
   }),
 )
 
-/** The member that an error is an alarm of, if it is that it has no more room. */
+/** Returns the member ID if the error is a NOSPACE alarm. */
 const fullIn = (error: string): readonly string[] =>
   [/^memberID:([0-9]{1,20}) alarm:NOSPACE\b/.exec(error)?.[1]].filter((id) => id !== undefined)
 
-/** What a member says to /v3/maintenance/status; null where it is no such answer, or an id in it is no text. */
+/** Parses a /v3/maintenance/status response. Returns null if it is invalid or has a non-string ID. */
 export const parseEtcdStatus = (text: string): EtcdStatus | null => {
   const read = jsonAs(StatusSchema, text)
   if (read === null) return null

@@ -1,8 +1,8 @@
 const LIMIT = 400
 
 /**
- * The message of the last `level=fatal` line of a k3s journal, unquoted and cut to 400 characters; null where
- * there is none.
+ * Returns the message of the last `level=fatal` line in a k3s journal, unquoted and truncated to 400
+ * characters, or null if there is none.
  */
 export const lastFatalLine = (text: string): string | null => {
   const line = text.split('\n').findLast((one) => /\blevel=fatal\b/.test(one))

@@ -9,13 +9,16 @@ const PageSchema = z.lazy(() =>
   }),
 )
 
-/** One page of Nodes with the labels and taints that Drover gave them, by name, and where the next one begins. */
+/**
+ * One page of Node names with their Drover-managed labels and taints, and the continue token for the next
+ * page.
+ */
 export type GivenPage = {
   readonly nodes: readonly (readonly [name: string, given: readonly string[]])[]
   readonly next: string
 }
 
-/** Reads a page of whole Nodes; null where the text is none. */
+/** Parses one page of a full Node list. Returns null if it is invalid. */
 export const parseGivenPage = (text: string): GivenPage | null => {
   const page = jsonAs(PageSchema, text)
   if (page === null) return null

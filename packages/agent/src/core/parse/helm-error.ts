@@ -1,6 +1,8 @@
-/** What helm ended with, in the log of one of k3s's jobs; null where its last command did not fail. */
+/**
+ * Extracts helm's error from the log of a k3s Helm job. Returns null if the last helm command didn't fail.
+ */
 export const helmError = (log: string): string | null => {
-  // The job prints each command after a plus, and goes on after some that fail.
+  // The job echoes each command after a `+`, and continues after some failures.
   const lines = log.split('\n')
   const since = lines.slice(lines.findLastIndex((line) => /^\++ helm/.test(line)) + 1)
   const first = since.findIndex((line) => line.startsWith('Error: '))

@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import type { Address } from '@drover/protocol'
 
-/** Marks "for ever" in the lifetimes of `ip -j addr`. */
+/** The value that `ip -j addr` prints for an infinite lifetime. */
 const FOREVER = 4_294_967_295
 
 const AddressRow = z.object({
@@ -31,8 +31,8 @@ const LinkRow = z.object({
 })
 
 /**
- * One link as `ip -j -d addr` shows it, with its usable addresses (no host or link scope, none that failed
- * detection).
+ * A network interface from `ip -j -d addr`, with its usable addresses. Host-scope and link-scope addresses,
+ * and those that failed duplicate address detection, are excluded.
  */
 export type Link = {
   readonly name: string
@@ -47,8 +47,8 @@ export type Link = {
 }
 
 /**
- * Links of `ip -j -d addr`; empty rows, which older iproute2 prints for filtered links, are left out. Throws
- * where it is no such output.
+ * Parses `ip -j -d addr` output, and throws if it is invalid. Skips the empty rows that older iproute2 prints
+ * for filtered interfaces.
  */
 export const parseIpAddr = (text: string): readonly Link[] => {
   const rows = z.array(LinkRow).parse(JSON.parse(text.trim() === '' ? '[]' : text))
@@ -67,7 +67,7 @@ const linkOf = (name: string, row: z.infer<typeof LinkRow>): Link => ({
   addresses: row.addr_info.flatMap((info) => addressOf(name, info)),
 })
 
-/** Of two marks the first says more: a temporary address of IPv6 is a secondary one too. */
+/** Ordered from most to least specific, because a temporary IPv6 address is also a secondary one. */
 const PASSING = ['temporary', 'deprecated', 'secondary'] as const
 
 const addressOf = (iface: string, row: z.infer<typeof AddressRow>): readonly Address[] => {

@@ -23,8 +23,8 @@ const RouteRow = z.object({
 })
 
 /**
- * One route as `ip -j -4 route show table all` (or -6) shows it; `hops` above 1 means equal-cost paths, and
- * `via` and `dev` are the first one's.
+ * A route from `ip -j -4 route show table all` (or -6). `hops` above 1 means equal-cost paths, in which case
+ * `via` and `dev` describe the first.
  */
 export type IpRoute = {
   readonly family: 4 | 6
@@ -36,11 +36,11 @@ export type IpRoute = {
   readonly source: string | null
   readonly hops: number
   readonly alive: boolean
-  /** The route in the words of `ip route`. */
+  /** The route formatted as `ip route` prints it. */
   readonly line: string
 }
 
-/** Unicast routes of one family outside the local table. Throws where the text is no such output. */
+/** Parses the unicast routes of one address family, excluding the local table. Throws on invalid output. */
 export const parseIpRoute = (text: string, family: 4 | 6): readonly IpRoute[] => {
   const rows = z.array(RouteRow).parse(JSON.parse(text.trim() === '' ? '[]' : text))
   return rows
@@ -84,8 +84,8 @@ const AnswerSchema = z
   .min(1)
 
 /**
- * The answer of `ip -j route get ADDRESS`, or null where it gave none (no route, or an older iproute2 without
- * JSON here).
+ * Parses `ip -j route get ADDRESS` output. Returns null if there is no route, or if iproute2 is too old to
+ * print JSON for it.
  */
 export const parseRouteGet = (
   text: string,

@@ -1,6 +1,6 @@
 import type * as z from 'zod'
 
-/** What a text says as JSON; null where it is none. */
+/** Parses JSON, returning null instead of throwing. */
 export const parseJson = (text: string): unknown => {
   try {
     return JSON.parse(text)
@@ -9,7 +9,7 @@ export const parseJson = (text: string): unknown => {
   }
 }
 
-/** A text of JSON in the form of a schema; null where it has another form or is no JSON. */
+/** Parses JSON and validates it against a schema. Returns null if either fails. */
 export const jsonAs = <T>(schema: z.ZodType<T>, text: string): T | null => {
   const read = schema.safeParse(parseJson(text))
   return read.success ? read.data : null

@@ -1,4 +1,4 @@
-/** One mount of /proc/self/mountinfo; `options` are those of the mount and of what is mounted. */
+/** A mount from /proc/self/mountinfo. `options` combines the mount options and the superblock options. */
 export type Mount = {
   readonly point: string
   readonly filesystem: string
@@ -6,8 +6,8 @@ export type Mount = {
 }
 
 /**
- * The mount that a path is on: the longest mount point that holds it, the last one mounted there; null where
- * none does.
+ * Returns the mount that contains a path: the longest matching mount point, and the latest if several are
+ * stacked. Returns null if none matches.
  */
 export const mountOf = (mountinfo: string, path: string): Mount | null => {
   const holding = mountinfo.split('\n').flatMap((line) => {

@@ -12,11 +12,11 @@ const EventsSchema = z.object({
   ),
 })
 
-/** Said at each try, before it is known how that ends. */
+/** k3s emits this event at the start of each attempt, before the outcome is known. */
 const BEGUN = 'ApplyingManifest'
 const PREFIX = /^\w+ manifest at "[^"]*" failed: /
 
-/** What a list of events of one manifest says against it last; null where that is nothing. */
+/** Returns the message of a manifest's latest outcome event if it is a warning, and null otherwise. */
 export const newestWarning = (text: string): string | null => {
   const events = jsonAs(EventsSchema, text)?.items ?? []
   const newest = events

@@ -22,8 +22,8 @@ const ListSchema = z.object({ items: z.array(NodeSchema) })
 const LONGEST_NAME = 253
 
 /**
- * Nodes, by name, from the API server's answer to /api/v1/nodes, as table or as list; null where it is
- * neither. Kubernetes allows no name above 253 characters.
+ * Parses an /api/v1/nodes response, as a Table or a list, into Nodes sorted by name. Returns null for any
+ * other format. Names over the Kubernetes limit of 253 characters are dropped.
  */
 export const parseNodeList = (text: string): readonly NodeSeen[] | null => {
   const value = parseJson(text)
@@ -33,7 +33,7 @@ export const parseNodeList = (text: string): readonly NodeSeen[] | null => {
   return list.success ? inOrder(list.data.items.map(nodeOf)) : null
 }
 
-/** Kubelets write these themselves; half a character would make the whole message refused. */
+/** Kubelets set these values themselves, and a lone surrogate would get the entire report rejected. */
 const short = (text: string): string => shortText(text, 64)
 
 const inOrder = (nodes: readonly NodeSeen[]): NodeSeen[] =>

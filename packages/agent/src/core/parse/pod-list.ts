@@ -18,7 +18,7 @@ const MetadataSchema = z.lazy(() =>
   }),
 )
 
-/** A pod: `name` with its namespace, `state` in kubectl's words. */
+/** A pod in a listing. `name` includes the namespace, and `state` is the status as kubectl shows it. */
 export type ListedPod = {
   readonly uid: string
   readonly name: string
@@ -27,13 +27,16 @@ export type ListedPod = {
   readonly ip: string
 }
 
-/** True for the row of a pod whose containers are all ready. */
+/** Returns true if a pod's table row shows all its containers as ready. */
 export const isPodReady = (pod: Row): boolean => {
   const [ready, all] = pod('Ready').split('/')
   return pod('Status') === 'Running' && ready === all
 }
 
-/** The pods of a table with metadata, without those that are being deleted; null where the text is none. */
+/**
+ * Parses pods from a Table response that includes metadata, skipping those being deleted. Returns null if it
+ * is invalid.
+ */
 export const parsePodList = (text: string): readonly ListedPod[] | null => {
   const value = parseJson(text)
   const [rows, objects] = [readRows(value), MetadataSchema.safeParse(value).data?.rows]

@@ -21,10 +21,10 @@ const PodSchema = z.object({
 
 type Container = z.infer<typeof ContainerSchema>
 
-/** What every pod goes through on its way up. */
+/** Container states that every pod passes through during a normal start. */
 const USUAL: readonly string[] = ['', 'ContainerCreating', 'PodInitializing', 'Completed']
 
-/** A log may be behind it: its last lines say why. */
+/** The message may be a log excerpt, whose last lines give the cause. */
 const tail = (text: string): string =>
   text
     .split('\n')
@@ -44,7 +44,7 @@ const whyNot = ({ ready, state, lastState }: Container): string | null => {
   return joined(reason, said.find((text) => text !== '') ?? '')
 }
 
-/** Why a pod isn't ready, as it says itself; null where it says nothing out of the ordinary. */
+/** Returns why a pod isn't ready according to its status, or null if the status shows nothing unusual. */
 export const podReason = (text: string): string | null => {
   const status = jsonAs(PodSchema, text)?.status
   if (status === undefined) return null

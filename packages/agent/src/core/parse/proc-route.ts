@@ -1,8 +1,8 @@
 import { canonicalAddress } from '@drover/protocol'
 
 /**
- * One IPv4 route of the main table as /proc/net/route shows it; numbers are addresses in host order. A route
- * that refuses has the interface `*`.
+ * An IPv4 route in the main table, from /proc/net/route. Addresses are numbers in host byte order, and a
+ * reject route has the interface `*`.
  */
 export type ProcRoute = {
   readonly iface: string
@@ -11,13 +11,13 @@ export type ProcRoute = {
   readonly metric: number
 }
 
-/** Hex of an address as the kernel prints it on a little-endian machine. */
+/** Parses an address from the hex that the kernel prints on a little-endian machine. */
 const address = (hex: string): number => Number.parseInt((hex.match(/../g) ?? []).toReversed().join(''), 16)
 
-/** One IPv6 route as /proc/net/ipv6_route shows it, of whichever table; `to` is a network in CIDR form. */
+/** An IPv6 route in any table, from /proc/net/ipv6_route. `to` is a CIDR. */
 export type ProcRoute6 = { readonly iface: string; readonly to: string }
 
-/** The routes of the text of /proc/net/ipv6_route; lines that are none are left out. */
+/** Parses /proc/net/ipv6_route, skipping invalid lines. */
 export const parseProcRoute6 = (text: string): readonly ProcRoute6[] =>
   text.split('\n').flatMap((line) => {
     const [dst = '', prefix = '', ...others] = line.trim().split(/\s+/)
@@ -27,7 +27,7 @@ export const parseProcRoute6 = (text: string): readonly ProcRoute6[] =>
     return [{ iface, to: `${address}/${String(Number.parseInt(prefix, 16))}` }]
   })
 
-/** The routes of the text of /proc/net/route; lines that are none are left out. */
+/** Parses /proc/net/route, skipping invalid lines. */
 export const parseProcRoute = (text: string): readonly ProcRoute[] =>
   text.split('\n').flatMap((line) => {
     const [iface = '', dst = '', , , , , metric = '', mask = ''] = line.trim().split(/\s+/)

@@ -1,6 +1,6 @@
 /**
- * The first `most` characters of what another program says of itself; half a character would make the whole
- * message refused.
+ * Truncates text from another program to `max` characters. Lone surrogates are replaced, because they would
+ * get the entire report rejected.
  */
 export const shortText = (text: string, most: number): string =>
   text.slice(0, most).replaceAll(/\p{Surrogate}/gu, '\uFFFD')

@@ -1,6 +1,8 @@
 import * as z from 'zod'
 
-/** Asks for the short table that kubectl prints, and takes the whole list where a server does not make tables. */
+/**
+ * An Accept header that requests the compact Table format that kubectl prints, falling back to the full list.
+ */
 export const TABLE_ACCEPT = 'application/json;as=Table;v=v1;g=meta.k8s.io,application/json'
 
 const TableSchema = z.lazy(() =>
@@ -11,10 +13,10 @@ const TableSchema = z.lazy(() =>
   }),
 )
 
-/** The words of one row, by the name of their column; a cell that is no text is empty. */
+/** Looks up a cell of a Kubernetes Table row by column name. Non-string cells read as empty. */
 export type Row = (column: string) => string
 
-/** The rows of a table that an API server has answered with; null where it is none. */
+/** Returns the rows of a Kubernetes Table response, or null if the value isn't a Table. */
 export const readRows = (value: unknown): readonly Row[] | null => {
   const table = TableSchema.safeParse(value)
   if (!table.success) return null

@@ -29,11 +29,11 @@ const assignments = (lines: readonly string[]): readonly (readonly [string, stri
     return name === undefined ? [] : [[name, value] as const]
   })
 
-/** The variables of one `Environment=`. */
+/** Parses the variables of one `Environment=` directive. */
 export const parseEnvironment = (value: string): Readonly<Record<string, string>> =>
   Object.fromEntries(assignments(splitWords(value)))
 
-/** The variables of a file that `EnvironmentFile=` names. */
+/** Parses the variables in a file referenced by `EnvironmentFile=`. */
 export const parseEnvironmentFile = (text: string): Readonly<Record<string, string>> =>
   Object.fromEntries(
     assignments(text.split('\n')).map(([name, value]) => [
@@ -42,7 +42,10 @@ export const parseEnvironmentFile = (text: string): Readonly<Record<string, stri
     ]),
   )
 
-/** The words of a command with `$NAME` (any number of words) and `${NAME}` (part of one) filled in. */
+/**
+ * Splits a systemd command line into words, expanding `$NAME` (to any number of words) and `${NAME}` (within
+ * one word).
+ */
 export const expandCommand = (value: string, env: Readonly<Record<string, string>>): readonly string[] =>
   splitWords(value.replaceAll('%%', '%')).flatMap((word) =>
     /^\$\w+$/.test(word)

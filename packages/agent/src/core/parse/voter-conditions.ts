@@ -14,10 +14,7 @@ const ListSchema = z.lazy(() =>
   }),
 )
 
-/**
- * What the condition EtcdIsVoter of each Node says, by name, from a list of Nodes; Nodes without it are left
- * out.
- */
+/** Maps Node names to their EtcdIsVoter condition. Nodes without the condition are omitted. */
 export const parseVoterConditions = (text: string): ReadonlyMap<string, boolean> =>
   new Map(
     (jsonAs(ListSchema, text)?.items ?? []).flatMap(({ metadata, status }) =>

@@ -1,7 +1,10 @@
-/** Where tailscaled listens unless its defaults say otherwise. */
+/** The port that tailscaled uses unless /etc/default/tailscaled overrides it. */
 const TAILSCALE = 41_641
 
-/** The UDP port of each tunnel, from `wg show all listen-port` and /etc/default/tailscaled; 0 is any, so none. */
+/**
+ * Parses each tunnel's UDP port from `wg show all listen-port` and /etc/default/tailscaled. Port 0 means a
+ * random port and is omitted.
+ */
 export const parseVpnPorts = (wireguard: string, tailscaled: string): ReadonlyMap<string, number> => {
   const ports = [...wireguard.matchAll(/^(\S+)\t(\d+)$/gm)].map(
     ([, name = '', port]) => [name, Number(port)] as const,

@@ -1,6 +1,6 @@
 /**
- * The keys of a YAML mapping that stand at the left margin, as k3s config files have them: `key:`, `key+:`
- * (which appends) and quoted keys. It reads keys only, so that no YAML reader needs to stay in memory.
+ * Returns the top-level keys of a k3s config file: `key:`, `key+:` (append) and quoted keys. It parses only
+ * keys, so the agent needn't keep a YAML library in memory.
  */
 export const yamlTopKeys = (text: string): readonly string[] => {
   const keys = text.split('\n').flatMap((line) => {

@@ -2,12 +2,14 @@ import type { ProcRoute } from '../parse/proc-route.ts'
 import { cidrOf, isOurDefault, isOurServiceRoute, routeState } from './state.ts'
 import type { WantedRoute } from './unit.ts'
 
-/** What is wrong where the made routes are not there exactly while no other default route is. */
+/**
+ * How Drover's dummy routes can be wrong. They should exist exactly when the host has no other default route.
+ */
 export type RouteFault = 'not-needed' | 'gone' | 'service-route-gone'
 
 /**
- * Compares the routes with what a unit of ours was written for; null: all is well, or there is no such unit,
- * and nothing is touched.
+ * Compares the routing table with the routes that Drover's unit should create. Returns null if they match or
+ * there is no such unit.
  */
 export const routeFault = (routes: readonly ProcRoute[], kept: WantedRoute | null): RouteFault | null => {
   if (kept === null) return null

@@ -3,36 +3,33 @@ import type { ProcRoute } from '../parse/proc-route.ts'
 
 const isDefault = (route: ProcRoute): boolean => route.mask === 0
 
-/** True for the default route on our own link. */
+/** Returns true for the default route on Drover's dummy interface. */
 export const isOurDefault = (route: ProcRoute): boolean => isDefault(route) && route.iface === ROUTE.link
 
-/**
- * True for a default route that Drover did not make, whatever it is worth: also one through a tunnel, and one
- * that refuses.
- */
+/** Returns true for any default route that Drover didn't create, including tunnel and reject routes. */
 export const isRealDefault = (route: ProcRoute): boolean => isDefault(route) && route.iface !== ROUTE.link
 
-/** The fact `route`. */
+/** Computes the host's `route` fact: whether its default route is real, Drover's or missing. */
 export const routeState = (routes: readonly ProcRoute[]): HostFacts['route'] => {
   if (routes.some(isRealDefault)) return 'real'
   return routes.some(isOurDefault) ? 'ours' : 'none'
 }
 
-/** True for a route to service addresses that Drover made: nobody else uses the metric. */
+/** Returns true for Drover's route to the service CIDR, which is recognized by its unique metric. */
 export const isOurServiceRoute = (route: ProcRoute): boolean =>
   !isDefault(route) && route.iface !== ROUTE.link && route.metric === ROUTE.metric
 
 const number = (ip: string): number => ip.split('.').reduce((sum, part) => sum * 256 + Number(part), 0)
 
-/** Dotted form of an address and how many bits its mask has. */
+/** Formats a route's destination as a CIDR. */
 export const cidrOf = ({ base, mask }: ProcRoute): string => {
   const parts = [24, 16, 8, 0].map((shift) => Math.floor(base / 2 ** shift) % 256)
   return `${parts.join('.')}/${String(mask.toString(2).replaceAll('0', '').length)}`
 }
 
 /**
- * The first route of somebody else that leads to the addresses of our link, in words; null where nothing
- * does.
+ * Describes the first existing route that overlaps the addresses of Drover's dummy interface, or returns
+ * null.
  */
 export const takenBy = (routes: readonly ProcRoute[]): string | null => {
   const ours = number(ROUTE.gateway)

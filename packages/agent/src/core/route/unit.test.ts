@@ -6,7 +6,9 @@ import { readRouteUnit, renderRouteUnit } from './unit.ts'
 const wanted = { services: '10.43.0.0/16', iface: 'eth0' }
 const text = renderRouteUnit(wanted)
 
-/** What the condition's awk program answers to a table, as systemd would run it. */
+/**
+ * Runs the unit's ExecCondition awk program on a routing table, as systemd would, and returns its exit code.
+ */
 const condition = (table: string): number | null => {
   const program = /^ExecCondition=awk '(.*)' \/proc\/net\/route$/m.exec(text)?.[1] ?? 'none'
   return spawnSync('awk', [program.replaceAll('$$', '$')], {

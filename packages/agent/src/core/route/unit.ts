@@ -1,20 +1,22 @@
 import { ROUTE } from '@drover/protocol'
 import { OURS } from '../k3s/unit.ts'
 
-/** What the routes are made for: the service addresses and the interface of the node address. */
+/** The service CIDR, and the interface with the node IP that it should be routed through. */
 export type WantedRoute = { readonly services: string; readonly iface: string }
 
-/** Ends with 1, which skips the unit without a failure, where another link has a default route. */
+/**
+ * Exits with 1 if another interface has a default route, which makes systemd skip the unit without failing
+ * it.
+ */
 const UNLESS_REAL = `awk '$$2 == "00000000" && $$8 == "00000000" && $$1 != "${ROUTE.link}" { real = 1 } END { exit real }' /proc/net/route`
 
 const serviceRoute = ({ services, iface }: WantedRoute): string =>
   `${services} dev ${iface} metric ${String(ROUTE.metric)}`
 
 /**
- * The unit that makes the routes at each boot, without agent and shell, before k3s and once the network is
- * up, so that a default route of the host's own is seen. A dummy link where the kernel has it, else a bridge
- * without ports: neither leads anywhere. The route to the service addresses keeps the node's own address as
- * source.
+ * Renders the unit that creates the dummy default route at boot, without the agent or a shell. It runs before
+ * k3s but after the network is up, so that a real default route is detected. It uses a dummy interface, or a
+ * bridge without ports if the kernel lacks one, plus a service route that keeps the node IP as source.
  */
 export const renderRouteUnit = (wanted: WantedRoute): string => `${OURS}
 [Unit]
@@ -39,7 +41,7 @@ ExecStop=-ip link delete dev ${ROUTE.link}
 WantedBy=multi-user.target
 `
 
-/** What a unit of ours was written for; null for the text of anything else. */
+/** Parses the service route from Drover's route unit. Returns null for any other text. */
 export const readRouteUnit = (text: string): WantedRoute | null => {
   const found = /^ExecStop=-ip -4 route delete (\S+) dev (\S+) metric \d+$/m.exec(text)
   const [, services, iface] = found ?? []
@@ -48,7 +50,7 @@ export const readRouteUnit = (text: string): WantedRoute | null => {
     : { services, iface }
 }
 
-/** The words of `ip` that make the route to the service addresses anew, or take it away. */
+/** Returns the `ip` arguments that replace or delete the route to the service CIDR. */
 export const serviceRouteArgs = (verb: 'replace' | 'delete', wanted: WantedRoute): readonly string[] => [
   '-4',
   'route',

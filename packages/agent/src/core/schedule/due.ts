@@ -10,24 +10,27 @@ import {
 import { jitterOf } from './jitter.ts'
 
 /**
- * All that decides what is due: what was ordered since when, the planned time that each schedule fired last,
- * and what the host's clock shows.
+ * The input for deciding which scheduled jobs are due: the schedules, the planned time of each one's last
+ * run, and the host's clock.
  */
 export type DueInput = {
   readonly schedules: readonly Schedule[]
-  /** When the schedules were ordered (coordinator's clock, ms): what was planned before is not caught up. */
+  /**
+   * When the schedules were installed, in ms on the coordinator's clock. Earlier planned times aren't caught
+   * up.
+   */
   readonly since: Time
   readonly fired: Readonly<Record<string, Time>>
   readonly now: Time
-  /** The host's id, from which its delays follow. */
+  /** The host's ID, which seeds its jitter. */
   readonly host: string
-  /** The clocks of a time zone; null where there is none of that name. */
+  /** Returns the wall clock of a time zone, or null if the zone is unknown. */
   readonly clockOf: (timeZone: string) => WallClock | null
 }
 
 /**
- * What to fire now, by schedule and planned time; what to note as fired without firing it; and when to ask
- * again (null: never).
+ * The jobs to run now, the planned times to record as done without running them, and when to check again
+ * (null for never).
  */
 export type Due = {
   readonly fire: readonly { readonly name: string; readonly at: Time }[]
@@ -58,13 +61,15 @@ const planOf = (schedule: Schedule, input: DueInput): Plan | null => {
   }
 }
 
-/** The first planned time after `at`, with its delay. */
+/** Returns the first planned time after `at`, including its offset and jitter. */
 const nextOf = (plan: Plan, at: Time): Time | null => {
   const planned = plan.after(at)
   return planned === null ? null : plan.delayed(planned)
 }
 
-/** The latest planned time whose delay is over; those before it were missed, and one stands for all. */
+/**
+ * Finds the latest planned time whose delay has elapsed. That one run also covers any earlier missed times.
+ */
 const latest = (
   plan: Plan,
   base: Time,
@@ -83,20 +88,20 @@ const answer = (schedule: Schedule, input: DueInput): Answer => {
   const { since, now } = input
   const plan = planOf(schedule, input)
   if (plan === null) return NEVER
-  // A clock that shows less than when the schedule came is not set yet: a board without a battery that has
-  // just booted.
+  // A clock far behind the schedule's install time hasn't been set yet, as on a freshly booted board without
+  // a clock battery.
   if (now < since - DAY) return { ...NEVER, nextAt: since }
   const base = Math.max(since, input.fired[schedule.name] ?? 0)
-  // The clock was far ahead when it fired last. From now on it counts anew; what was planned until now may
-  // have been fired.
+  // The clock was far ahead at the last run. Restart from now, because earlier planned times may already have
+  // run.
   if (base > now + DAY) return { fire: null, pass: now, nextAt: nextOf(plan, now) }
   const { fire, waiting } = latest(plan, base, now)
   return { fire, pass: null, nextAt: waiting ?? nextOf(plan, Math.max(base, now)) }
 }
 
 /**
- * Decides what is due. A missed time is caught up once, however many were missed; a clock that goes back
- * fires nothing a second time, since only what is planned after the last firing counts.
+ * Decides which scheduled jobs are due. Missed runs are caught up with a single run. Setting the clock back
+ * repeats nothing, because only times planned after the last run count.
  */
 export const due = (input: DueInput): Due => {
   const answers = input.schedules.map((schedule) => ({ name: schedule.name, ...answer(schedule, input) }))

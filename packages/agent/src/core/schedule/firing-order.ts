@@ -17,13 +17,10 @@ import {
 } from '@drover/protocol'
 import type { JournalRecord } from '../journal-record.ts'
 
-/** What is written down of a firing before anything is done for it. */
+/** The journal record written before a scheduled job starts. */
 export type Fired = Extract<JournalRecord, { type: 'FIRED' }>
 
-/**
- * All that a host may order of itself, by what it is for. A signed order can be of any kind, a firing of
- * these alone.
- */
+/** The only step kinds that a host may run on its own schedule. A signed order can be of any kind. */
 const KINDS = {
   sched: 'snapshot.take',
   prune: 'snapshot.delete',
@@ -31,12 +28,12 @@ const KINDS = {
 } as const satisfies Record<Firing['what'], StepKind>
 
 /**
- * Of what Drover keeps around changes, so many of the newest of each sort stay, and what is younger than so
- * many days.
+ * Retention for the snapshots and rollback copies made around changes: keep the newest `keep` of each type,
+ * and anything younger than `days`.
  */
 export const KEEPS = { keep: 3, days: 7 } as const
 
-/** The name of what a schedule makes for a planned time. */
+/** Returns the name of the snapshot that a schedule takes for a planned time. */
 export const madeName = (firing: Pick<Firing, 'schedule' | 'at'>): string =>
   `${firing.schedule}-${timeName(firing.at)}`
 
@@ -58,8 +55,8 @@ const paramsOf = (
 }
 
 /**
- * The id of a firing's order and its record; `host` is the host itself, `datastore` what it keeps its objects
- * in now, `at` the time of arrival (ms).
+ * Creates the order ID and journal record for a scheduled job. `host` is this host, `datastore` its current
+ * datastore, and `at` the time of arrival in ms.
  */
 export const fire = (
   firing: Firing,
@@ -82,8 +79,8 @@ export const fire = (
 }
 
 /**
- * The order that a firing's record stands for; null where id and kind do not belong together or the params
- * are wrong.
+ * Builds the order for a scheduled job's journal record. Returns null if the ID doesn't match the step kind
+ * or the params are invalid.
  */
 export const firedOrder = (id: OrderId, record: Fired, attempt: number): TypedOrder | null => {
   const firing = readFiringId(id)
@@ -112,8 +109,8 @@ export const firedOrder = (id: OrderId, record: Fired, attempt: number): TypedOr
 }
 
 /**
- * Why a firing may no longer be carried out: the host has become another cluster's, or what was there was
- * restored meanwhile.
+ * Returns an error if a scheduled job may no longer run, because the host has since joined another cluster or
+ * been restored.
  */
 export const claimFault = (
   order: Pick<Order, 'cluster' | 'incarnation'>,

@@ -1,16 +1,13 @@
 import type { Ms, Time } from '@drover/protocol'
 
-/** FNV-1a of a text: spreads, keeps no secret. */
+/** The FNV-1a hash. It spreads values evenly and isn't cryptographic. */
 const spread = (text: string): number => {
   let hash = 0x811c9dc5
   for (const character of text) hash = Math.imul(hash ^ (character.codePointAt(0) ?? 0), 0x01000193) >>> 0
   return hash
 }
 
-/**
- * How much later than planned a firing happens, in ms below `jitterS` seconds: the same each time it is
- * asked.
- */
+/** Returns a scheduled job's deterministic delay in ms, which is less than `jitterS` seconds. */
 export const jitterOf = (
   firing: { readonly host: string; readonly name: string; readonly at: Time },
   jitterS: number,

@@ -6,7 +6,7 @@ const MINUTE = 60_000
 const ask = (attempts: number, waiting: Waiting | null, now: number): Retry =>
   retryOf({ at: AT, tried: { attempts, failed: true }, waiting, now })
 
-/** Minutes from the sight of a failure until it is tried again. */
+/** Returns the minutes from seeing a failure until the retry. */
 const pauseAfter = (attempts: number): number => {
   const waiting = { at: AT, attempts, since: AT }
   for (let minute = 0; minute < 1000; minute += 1)

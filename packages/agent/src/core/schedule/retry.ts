@@ -1,32 +1,31 @@
 import type { Ms, Time } from '@drover/protocol'
 
-/**
- * What the journals know of a firing: how often it was tried, and whether the last try has ended in a
- * failure.
- */
+/** How often a scheduled job was attempted according to the journals, and whether the last attempt failed. */
 export type Tried = { readonly attempts: number; readonly failed: boolean }
 
-/** A failed firing (`at`: its planned time) that waits for its next try since this process saw it fail (ms). */
+/**
+ * A failed scheduled job awaiting a retry. `at` is its planned time, and `since` is when this process saw the
+ * failure, in ms.
+ */
 export type Waiting = { readonly at: Time; readonly attempts: number; readonly since: Time }
 
-/** Nothing to try again; wait on; or fire it now. */
+/** Whether a scheduled job needs no retry, must wait, or should be retried now. */
 export type Retry =
   | { readonly is: 'none' }
   | { readonly is: 'wait'; readonly waiting: Waiting }
   | { readonly is: 'due' }
 
 const MINUTE: Ms = 60_000
-/** The pauses after the first tries; the last one stands for all that follow. */
+/** The delay after each failed attempt. The last value applies to all further attempts. */
 const PAUSES: readonly Ms[] = [MINUTE, 5 * MINUTE, 15 * MINUTE, 60 * MINUTE]
-/** So often one planned time is tried at most. */
+/** The maximum number of attempts for one planned run. */
 export const MOST_TRIES = 12
 
 const pauseAfter = (attempts: number): Ms => PAUSES[Math.min(attempts, PAUSES.length) - 1] ?? MINUTE
 
 /**
- * Decides on the firing that a schedule fired last. How often it was tried is in the journals; the pause is
- * counted from when this process saw the failure, so that no clock that was set meanwhile makes many tries of
- * one: a restart only waits anew, a clock that goes back too.
+ * Decides whether to retry a schedule's last job. The delay counts from when this process saw the failure, so
+ * a clock change can't cause a burst of retries. A restart, or a clock set back, only restarts the delay.
  */
 export const retryOf = (input: {
   readonly at: Time

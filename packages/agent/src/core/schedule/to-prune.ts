@@ -7,7 +7,7 @@ import {
   type Time,
 } from '@drover/protocol'
 
-/** The planned time that a schedule made something of this name for; null for what anybody else made. */
+/** Returns the planned time in a snapshot's name, or null if the snapshot isn't from this schedule. */
 const madeFor = (name: string, schedule: string): Time | null => {
   const firing = readFiringId(`sched-${name}`)
   return firing?.schedule === schedule ? firing.at : null
@@ -15,7 +15,7 @@ const madeFor = (name: string, schedule: string): Time | null => {
 
 type Made = { readonly at: Time; readonly good: boolean }
 
-/** Those that are older than the `keep` newest good ones; with fewer good ones, none. */
+/** Returns the snapshots older than the `keep` newest good ones, or none if there are fewer good ones. */
 const beyondKeep = (oldestFirst: readonly Made[], keep: number): readonly Made[] => {
   const oldestKept = oldestFirst.filter(({ good }) => good).at(-keep)
   return oldestKept === undefined ? [] : oldestFirst.filter(({ at }) => at < oldestKept.at)

@@ -2,7 +2,7 @@ import { type Snapshot, SnapshotSchema } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
 import { parseMeta, renderMeta } from './meta.ts'
 
-/** As it was written before there were snapshots of etcd. */
+/** A meta.json written before etcd snapshots were supported. */
 const OLD =
   '{"name":"manual-a","cluster":"home","incarnation":1,"datastore":"sqlite","at":7,"bytes":4096,"sha256":"' +
   'a'.repeat(64) +

@@ -1,10 +1,13 @@
 import { readFiringId, type SnapshotFact, type Time } from '@drover/protocol'
 import { goodOnes, newestFirst } from './meta.ts'
 
-/** A folder of data that a restore set aside; `at`: when k3s last wrote to it (ms). */
+/** A data folder that a restore kept for rollback. `at` is when k3s last wrote to it, in ms. */
 export type Aside = { readonly name: string; readonly at: Time }
 
-/** What is on a host, and the rule: of each sort the `keep` newest stay, and what is younger than `days`. */
+/**
+ * A host's snapshots and rollback copies, and the retention rule: keep the newest `keep` of each type, and
+ * anything younger than `days`.
+ */
 export type TidyInput = {
   readonly snapshots: readonly SnapshotFact[]
   readonly asides: readonly Aside[]
@@ -14,19 +17,19 @@ export type TidyInput = {
   readonly now: Time
 }
 
-/** Names of the snapshots and the folders that may go. */
+/** The names of the snapshots and rollback folders that can be deleted. */
 export type ToTidy = { readonly snapshots: readonly string[]; readonly folders: readonly string[] }
 
 const DAY = 86_400_000
 
 /**
- * True for a snapshot that Drover took by itself before or after a change; those of persons and of schedules
- * have other names.
+ * Returns true for a snapshot that Drover took automatically before or after a change. Manual and scheduled
+ * snapshots have other names.
  */
 const isOwn = (name: string): boolean =>
   /^(?:before|restored)-/.test(name) && readFiringId(`sched-${name}`) === null
 
-/** What is dated in the future takes none of the `keep` places. */
+/** Entries dated in the future don't count toward `keep`. */
 const old = (all: readonly Aside[], { keep, days, now }: TidyInput): readonly string[] =>
   newestFirst(all.filter(({ at }) => at <= now))
     .slice(keep)
@@ -34,8 +37,8 @@ const old = (all: readonly Aside[], { keep, days, now }: TidyInput): readonly st
     .map(({ name }) => name)
 
 /**
- * Decides what goes: never the last good snapshot of the cluster, nothing of another cluster, nothing that
- * somebody asked for.
+ * Selects the old automatic snapshots and rollback copies to delete. It never selects the cluster's last good
+ * snapshot, another cluster's snapshots, or those that a user requested.
  */
 export const toTidy = (input: TidyInput): ToTidy => {
   const { snapshots, cluster } = input

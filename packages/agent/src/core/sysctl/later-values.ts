@@ -1,7 +1,7 @@
 import { DROVER, SYSCTL_NAMES, type Sysctls } from '@drover/protocol'
 import { parseSysctlFile } from './sysctl-file.ts'
 
-/** Folders of sysctl.d: a file of one hides those of its name in the folders after it (sysctl.d(5)). */
+/** The sysctl.d folders by precedence. A file hides files of the same name in later folders (sysctl.d(5)). */
 export const SYSCTL_FOLDERS = [
   '/etc/sysctl.d',
   '/run/sysctl.d',
@@ -10,12 +10,12 @@ export const SYSCTL_FOLDERS = [
   '/lib/sysctl.d',
 ] as const
 
-/** Not in the order of the folders: systemd leaves it out, `sysctl --system` and `sysctl -p` read it last. */
+/** systemd ignores this file, but `sysctl --system` and `sysctl -p` read it last. */
 const LAST = '/etc/sysctl.conf'
 const OURS = DROVER.sysctlFile.slice(DROVER.sysctlFile.lastIndexOf('/') + 1)
 
 /**
- * Paths of the files that are read after Drover's, in that order; `names`: what is in each of
+ * Returns the sysctl files that are applied after Drover's, in order. `names` lists the entries of each of
  * {@link SYSCTL_FOLDERS}.
  */
 export const laterFiles = (names: readonly (readonly string[])[]): readonly string[] => {
@@ -27,7 +27,7 @@ export const laterFiles = (names: readonly (readonly string[])[]): readonly stri
   return [...[...found.keys()].toSorted().map((name) => found.get(name) ?? ''), LAST]
 }
 
-/** Of the values that Drover may set, which files set after it, and to what; the last file counts. */
+/** Returns each Drover-managed sysctl that a later file overrides, with the last such file and its value. */
 export const laterValues = (
   files: readonly { readonly file: string; readonly text: string }[],
 ): Sysctls['later'] => {

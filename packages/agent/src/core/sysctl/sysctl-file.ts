@@ -1,6 +1,6 @@
 import { DROVER, sysctlEntries, type SysctlValues } from '@drover/protocol'
 
-/** The text of Drover's file in /etc/sysctl.d. */
+/** Renders Drover's file in /etc/sysctl.d. */
 export const renderSysctlFile = (values: SysctlValues): string =>
   `# Written by Drover: k3s runs with protect-kernel-defaults, and the kubelet ends where the kernel has other values.
 # What was there before is noted in ${DROVER.sysctlBefore} and comes back when k3s is uninstalled.
@@ -9,8 +9,7 @@ ${sysctlEntries(values)
   .join('')}`
 
 /**
- * A name may be written with slashes instead of dots; the first of the two that stands in it says which
- * (sysctl.d(5)).
+ * A sysctl name may be separated by slashes or dots. The first separator in it decides which (sysctl.d(5)).
  */
 const plainName = (name: string): string => {
   const first = /[./]/.exec(name)?.[0]
@@ -18,8 +17,8 @@ const plainName = (name: string): string => {
 }
 
 /**
- * What a sysctl.d file sets, the last value of each name; a minus before a name only says that a failure is
- * ignored (sysctl.d(5)).
+ * Parses a sysctl.d file into the last value of each name. A leading `-` only means that failures are ignored
+ * (sysctl.d(5)).
  */
 export const parseSysctlFile = (text: string): ReadonlyMap<string, string> => {
   const found = new Map<string, string>()

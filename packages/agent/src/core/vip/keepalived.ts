@@ -3,12 +3,14 @@ import { OURS } from '../k3s/unit.ts'
 
 const TLS = `${K3S.data}/server/tls`
 
-/** What keepalived and its check need, by the package that has them in every distribution. */
+/**
+ * The programs that keepalived and its health check need, keyed by their package name in all distributions.
+ */
 export const VIP_TOOLS = { keepalived: '/usr/sbin/keepalived', curl: '/usr/bin/curl' } as const
 
 /**
- * Asks this server alone, and not etcd: a server without a quorum still answers for those who read. k3s tells
- * nobody without a certificate how it is.
+ * Checks only the local API server and excludes etcd, because a server without quorum still serves reads. k3s
+ * requires a client certificate for its health endpoints.
  */
 const CHECK = [
   `${VIP_TOOLS.curl} --silent --fail --insecure --max-time 2 --output /dev/null`,
@@ -20,17 +22,20 @@ const octetsOf = (ip: string): readonly number[] => ip.split('.').map(Number)
 
 const number = (ip: string): number => octetsOf(ip).reduce((sum, part) => sum * 256 + part, 0)
 
-/** The last number of the address, as people choose it: two clusters in one network have two. */
+/**
+ * Uses the virtual IP's last octet as the VRRP router ID, by convention, so that two clusters on one network
+ * differ.
+ */
 const routerOf = (address: string): number => octetsOf(address)[3] || 255
 
-/** No two servers have the same, so that they never take the address at one moment. */
+/** Gives each server a distinct priority, so that two never take the virtual IP at the same time. */
 const priorityOf = ({ self, peers }: VipPart): number =>
   250 - 16 * peers.filter((ip) => number(ip) < number(self)).length
 
 /**
- * The settings of keepalived. Whoever has the address keeps it as long as its API answers: nobody takes it
- * back for a higher priority. A check without a weight takes it away, however high the priority is. Others
- * notice a dead server after 3 to 4 s.
+ * Renders the keepalived config. A server keeps the virtual IP while its API responds, without preemption by
+ * a higher priority. The check has no weight, so failing it always releases the IP. Peers detect a dead
+ * server after 3 to 4 s.
  */
 export const renderKeepalived = (part: VipPart): string => `${OURS}
 global_defs {
@@ -65,8 +70,9 @@ ${part.peers.length === 0 ? '' : `    unicast_peer {\n${part.peers.map((ip) => `
 `
 
 /**
- * The unit that runs it, whatever else the host's own keepalived.service does. A keepalived that was killed
- * leaves the address behind, so it is taken off the interface before each start and after each end.
+ * Renders the systemd unit for Drover's keepalived, which is independent of the host's keepalived.service. A
+ * killed keepalived leaves the virtual IP behind, so the unit removes it before each start and after each
+ * stop.
  */
 export const renderVipUnit = ({ address, iface }: VipPart): string => `${OURS}
 [Unit]

@@ -1,7 +1,10 @@
 import { latestBinary, readInstalled } from '../../host/read/k3s-marks.ts'
 import type { FactReader } from './reader.ts'
 
-/** The mark counts only while the binary is the very file that was installed; it is never hashed here. */
+/**
+ * Reports the k3s binary from the install marker, but only while the file's size and modification time still
+ * match. The binary is never hashed here.
+ */
 export const readBinary: FactReader<'binary'> = async (host) => {
   const [mark, file] = await Promise.all([readInstalled(host), latestBinary(host).then(host.files.stat)])
   const isSame =

@@ -1,7 +1,7 @@
 import { readClaim as readClaimFile } from '../../host/read/k3s-marks.ts'
 import type { FactReader } from './reader.ts'
 
-/** A damaged claim counts as none. */
+/** Reads the host's cluster claim, treating a corrupt file as missing. */
 export const readClaim: FactReader<'claim'> = async (host) => {
   const claim = await readClaimFile(host)
   return claim === 'damaged' ? null : claim

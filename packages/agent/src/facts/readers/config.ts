@@ -21,7 +21,10 @@ const readFaults = async (host: HostReader, role: Role): Promise<Faults> => {
   }
 }
 
-/** Drover's drop-in, what overrides it, damage in the adopted settings, and the tokens and keys beside it. */
+/**
+ * Reads Drover's k3s config drop-in, its overrides, any damage in the adopted settings, and the host's
+ * credential generations.
+ */
 export const readConfig: FactReader<'config'> = async (host) => {
   const text = await host.files.text(AT.dropIn)
   if (text === null) return null

@@ -14,8 +14,7 @@ const spaceOf = ({ used, disk, quota, full }: EtcdSpace): NonNullable<EtcdFact['
 })
 
 /**
- * The etcd member of this host; asks nothing where it has none. All is asked at once, so that one that hangs
- * costs 2 s.
+ * Reads this host's etcd member, if it has one. The queries run in parallel, so a hung member costs only 2 s.
  */
 export const readEtcd: FactReader<'etcd'> = async (host) => {
   if (!(await host.files.has(DATASTORE.member))) return null

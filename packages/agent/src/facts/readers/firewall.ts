@@ -1,9 +1,6 @@
 import { createReadFirewall } from '../read-firewall.ts'
 import type { FactReader } from './reader.ts'
 
-/**
- * How the firewall stands, by one look; the resident agent has a reader that also knows how often it put the
- * rules back.
- */
+/** Reads the firewall state once. The resident agent uses its own reader, which also counts rule repairs. */
 export const readFirewall: FactReader<'firewall'> = (host) =>
   createReadFirewall({ host, repairs: () => 0, monotonic: () => 0 })()

@@ -1,5 +1,5 @@
 import { readInstalled } from '../../host/read/k3s-marks.ts'
 import type { FactReader } from './reader.ts'
 
-/** The archives of the mark that binary.install leaves. */
+/** Reads the image archives listed in the marker that the `binary.install` step writes. */
 export const readImages: FactReader<'images'> = async (host) => (await readInstalled(host))?.images ?? {}

@@ -19,10 +19,10 @@ import { readRoute } from './route.ts'
 import { readSchedule } from './schedule.ts'
 import type { FactReader } from './reader.ts'
 
-/** A reader for each fact that the protocol names. */
+/** A reader for each host fact in the protocol. */
 export type FactReaders = { readonly [K in OwnFactName]: FactReader<K> }
 
-/** Readers that take one look at the host. */
+/** The default, stateless fact readers. */
 export const FACT_READERS: FactReaders = {
   binary: readBinary,
   images: readImages,
@@ -44,7 +44,7 @@ export const FACT_READERS: FactReaders = {
   installable: readInstallable,
 }
 
-/** Readers that remember their looks before, in the place of those. */
+/** Creates the fact readers that keep state between polls. They replace the stateless defaults. */
 export const watchingReaders = (now: () => number): Partial<FactReaders> => ({
   latePods: watchLatePods(now),
   manifests: watchManifests(),

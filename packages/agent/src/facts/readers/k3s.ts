@@ -15,7 +15,7 @@ import type { FactReader } from './reader.ts'
 
 type K3sFact = NonNullable<ToldFacts['k3s']>
 
-/** The role whose unit file is there; null where none is. */
+/** Returns the k3s role whose unit file exists, or null if there is none. */
 export const readRole = async (host: HostReader): Promise<Role | null> => {
   for (const role of ['server', 'agent'] as const) {
     if (await host.files.has(absolutePath(unitFileOf(role)))) return role
@@ -34,8 +34,8 @@ const readState = async (host: HostReader, role: Role, unit: UnitState): Promise
   (await unitIsUp(host, role, unit)) ? 'active' : (STATES[unit.active] ?? 'stopped')
 
 /**
- * SQLite as long as anything of it has still to be moved; where a move was cut short it may be in its copy
- * alone.
+ * The datastore counts as SQLite until the migration to etcd is complete. After an interrupted migration, the
+ * data may exist only in the rollback copy.
  */
 const readStore = async (
   host: HostReader,
@@ -50,7 +50,10 @@ const readStore = async (
     : {}
 }
 
-/** The binary and certificates that it was started with and, on an agent, the revision of what it takes over. */
+/**
+ * Returns the version and certificate generation that k3s was started with and, on a k3s agent, the revision
+ * of its server-provided settings.
+ */
 const startedWith = (
   role: Role,
   started: Started | null,
@@ -63,7 +66,7 @@ const startedWith = (
 const hasEnded = (state: K3sFact['state'], { restarts }: UnitState): boolean =>
   state === 'failed' || (state === 'starting' && restarts > 0)
 
-/** Without a claim or a unit file there is no k3s of ours. */
+/** Reads the state of the Drover-managed k3s. Returns null without a claim or a unit file. */
 export const readK3s: FactReader<'k3s'> = async (host) => {
   const [claim, role] = await Promise.all([readClaim(host), readRole(host)])
   if (claim === null || role === null) return null
@@ -74,11 +77,11 @@ export const readK3s: FactReader<'k3s'> = async (host) => {
     settingsDigests(host, role),
   ])
   const seen = await readState(host, role, unit)
-  // What it ends of is in its log; one that has not ended since it was started has said none.
+  // Only read the log if k3s has exited since it was started, because otherwise there is no fatal line.
   const lastFatal = hasEnded(seen, unit) ? await readFatal(host, role) : null
   return {
     role,
-    // It goes on trying, and never comes up unless an order gets over it.
+    // With files newer than the datastore, k3s restarts forever and won't come up until an order fixes them.
     state: refusesFiles(lastFatal) ? 'failed' : seen,
     wasActive: await host.files.has(AT.wasActive),
     current: isCurrent(started, { binary, ...settings, invocation: unit.invocation }),

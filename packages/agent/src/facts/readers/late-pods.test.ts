@@ -11,7 +11,10 @@ import { absolutePath } from '../../host/path.ts'
 import { startOnce } from '../../steps/pieces/start-once.ts'
 import { readLatePods, watchLatePods } from './late-pods.ts'
 
-/** `web 1/1 Running`, then its uid where that is not its name. */
+/**
+ * Builds a pod Table from rows such as `web 1/1 Running`, optionally followed by a UID that differs from the
+ * name.
+ */
 const tableOf = (pods: readonly string[]): string =>
   JSON.stringify({
     kind: 'Table',

@@ -5,10 +5,13 @@ import { readOwnPods } from '../../host/read/own-pods.ts'
 import { readRole } from './k3s.ts'
 import type { FactReader } from './reader.ts'
 
-/** For how long after an upgrade, in ms, a pod that fails is put down to it. */
+/** How long after an upgrade a failing pod is attributed to that upgrade. */
 const WATCHED_MS = 15 * 60_000
 
-/** One look; the API is asked only where k3s was last started for an upgrade, beside pods that were ready. */
+/**
+ * Lists the pods that were ready before the last k3s upgrade and aren't ready now. The API is queried only if
+ * the last start was an upgrade that recorded ready pods.
+ */
 export const readLatePods: FactReader<'latePods'> = async (host) => {
   const before = (await readStarted(host))?.pods
   if (before === undefined) return []
@@ -21,7 +24,10 @@ export const readLatePods: FactReader<'latePods'> = async (host) => {
     .map(({ name, state }) => shortText(`${name} (${state})`, 400))
 }
 
-/** For the resident agent: looks for a while after an upgrade, and then only until its pods have come back. */
+/**
+ * Creates the resident agent's reader of pods that didn't recover from an upgrade. It polls during the watch
+ * window, and afterwards only until those pods are ready again.
+ */
 export const watchLatePods = (now: () => number): FactReader<'latePods'> => {
   let isLate = false
   return async (host) => {

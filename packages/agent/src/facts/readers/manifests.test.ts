@@ -18,7 +18,7 @@ const tableOf = (rows: Table): string => {
   })
 }
 
-/** What k3s on the host has to tell, by the end of the path. */
+/** The fake API server's responses, keyed by path suffix. */
 type World = Readonly<Record<string, Table | object | string>>
 
 const told = async (text: string, world: World, read = watchManifests()): Promise<unknown> => {

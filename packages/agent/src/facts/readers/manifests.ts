@@ -11,16 +11,16 @@ import { type ManifestFile, readManifestFiles } from '../../host/read/manifests.
 import type { FactReader } from './reader.ts'
 
 type Told = ToldFacts['manifests'][string]
-/** What became of a file, and why not more. */
+/** Whether a manifest is applied and ready, and the reason if it isn't. */
 type Seen = Pick<Told, 'applied' | 'ready' | 'said'>
 
 const SYSTEM = 'kube-system'
 const LONGEST = 400
 
-/** What helm said of a chart when it failed, by the job that ran it: the pods of a job go with its last try. */
+/** Helm errors by job. They are cached because a job's pods are deleted after its last attempt. */
 type Heard = Map<string, string>
 
-/** Asks this server's API, each thing once for a reading. */
+/** A client for this server's API that fetches each table once per poll. */
 type Api = {
   readonly heard: Heard
   readonly rows: (path: `/${string}`) => Promise<readonly Row[]>
@@ -44,7 +44,7 @@ const apiOf = (host: HostReader, heard: Heard): Api => {
   }
 }
 
-/** `default/web-` as the two that it is of. */
+/** Splits a value such as `default/web-` into namespace and name. */
 const split = (place: string): readonly [space: string, name: string] => {
   const at = place.indexOf('/')
   return [place.slice(0, at), place.slice(at + 1)]
@@ -52,7 +52,10 @@ const split = (place: string): readonly [space: string, name: string] => {
 
 const isUp = (pod: Row): boolean => pod('Status') === 'Completed' || isPodReady(pod)
 
-/** Why pods of a place aren't all ready; null where they are, and there is one. */
+/**
+ * Returns why the pods matching `namespace/prefix` aren't ready, or null if at least one exists and all are
+ * ready.
+ */
 const whyPods = async (api: Api, place: string): Promise<string | null> => {
   const [space, prefix] = split(place)
   const all = await api.rows(`/api/v1/namespaces/${space}/pods?includeObject=None`)
@@ -65,7 +68,7 @@ const whyPods = async (api: Api, place: string): Promise<string | null> => {
   return `${space}/${name}: ${reason ?? late('Status')}`
 }
 
-/** A job's pod says only what it was at; why that failed is in its log, or in that of its try before. */
+/** A Helm job's pod status doesn't show why it failed, so read the error from its current or previous log. */
 const askHelm = async (api: Api, space: string, job: string): Promise<string | null> => {
   const pods = await api.rows(`/api/v1/namespaces/${space}/pods?includeObject=None`)
   const pod = pods.find((one) => one('Name').startsWith(`${job}-`) && /Error|CrashLoop/.test(one('Status')))
@@ -78,8 +81,8 @@ const halfWay = (name: string): string =>
   `helm has failed half-way (helm history says why); first run kubectl delete secrets -A -l owner=helm,name=${name},status=failed and then apply a corrected spec`
 
 /**
- * A job whose helm has failed half-way ends well at its next try, since it finds another revision than it
- * expects: only helm's own records tell. Their names alone are asked for.
+ * After helm fails partway, the job's next attempt succeeds because it finds an unexpected revision. Only
+ * helm's release Secrets show the failure, and only their names are fetched.
  */
 const whyRelease = async (api: Api, name: string): Promise<string | null> => {
   const newest = async (status: string): Promise<number> => {
@@ -91,13 +94,13 @@ const whyRelease = async (api: Api, name: string): Promise<string | null> => {
   return failed > 0 && failed > (await newest('deployed')) ? halfWay(name) : null
 }
 
-/** Why a chart isn't installed; null where k3s's last job for it has done its work. */
+/** Returns why a chart isn't installed, or null if k3s's latest job for it succeeded. */
 const whyChart = async (api: Api, place: string): Promise<string | null> => {
   const [space, name] = split(place)
   const jobs = await api.rows(`/apis/batch/v1/namespaces/${space}/jobs?includeObject=None`)
   const job = jobs.find((one) => one('Name') === `helm-install-${name}`) ?? ((): string => '')
   if (job('Completions') === '1/1') return whyRelease(api, name)
-  // Its selector has its uid: each change of the chart makes another job of the same name.
+  // The selector contains the job's UID. Each change to the chart creates a new job with the same name.
   const id = job('Selector')
   const said = (await askHelm(api, space, `helm-install-${name}`)) ?? api.heard.get(id)
   if (said !== undefined) {
@@ -118,11 +121,11 @@ const firstOf = async (api: Api, places: readonly string[], why: typeof whyPods)
   return null
 }
 
-/** Why what a file made isn't ready yet; null where it is. */
+/** Returns why a manifest's charts or pods aren't ready, or null if they are. */
 const whyNotReady = async (api: Api, { charts, pods }: ManifestWatch): Promise<string | null> =>
   (await firstOf(api, charts, whyChart)) ?? firstOf(api, pods, whyPods)
 
-/** Why something that an emptied file made is still there; null where nothing is. */
+/** Returns why the resources of an emptied manifest still exist, or null if they are gone. */
 const whyNotGone = async (api: Api, name: string): Promise<string | null> => {
   const charts = await api.rows(`/apis/helm.cattle.io/v1/namespaces/${SYSTEM}/helmcharts?includeObject=None`)
   const chart = addonName(name)
@@ -155,7 +158,7 @@ const look = async (api: Api, { name, sha256, text }: ManifestFile): Promise<See
   return { applied: true, ready: why === null, said: why }
 }
 
-/** Drover's manifests, and what k3s has made of each; its API is asked only where there are any. */
+/** Reads Drover's manifests and the status of each in k3s. The API is queried only if there are manifests. */
 export const readManifests = async (
   host: HostReader,
   heard: Heard = new Map(),
@@ -174,7 +177,10 @@ export const readManifests = async (
   return told
 }
 
-/** For the resident agent: still knows what helm said once k3s has given up. */
+/**
+ * Creates the resident agent's manifest reader, which remembers helm's errors after k3s has given up on a
+ * job.
+ */
 export const watchManifests = (): FactReader<'manifests'> => {
   const heard: Heard = new Map()
   return (host) => readManifests(host, heard)

@@ -2,8 +2,8 @@ import { DATASTORE } from '../../host/read/datastore.ts'
 import type { FactReader } from './reader.ts'
 
 /**
- * The members that answer etcd's own question to its peers from this host, itself among them; asks nothing
- * where it has none.
+ * Returns the IDs of the etcd members whose peer URL responds to this host, including its own. Returns null
+ * if the host has no member.
  */
 export const readPeers: FactReader<'peers'> = async (host) => {
   const members = (await host.files.has(DATASTORE.member)) ? await host.etcd.members() : null

@@ -1,4 +1,4 @@
 import type { FactReader } from './reader.ts'
 
-/** An agent that tells this at all can do it. */
+/** Always true: any agent that reports this fact can update Node labels. */
 export const readRelabels: FactReader<'relabels'> = async () => true

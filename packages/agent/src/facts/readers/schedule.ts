@@ -4,8 +4,8 @@ import { readSchedules } from '../../schedule/schedule-file.ts'
 import type { FactReader } from './reader.ts'
 
 /**
- * The schedules that the host keeps and what they fired last; a damaged file is no schedule, so it is written
- * anew.
+ * Reads the host's schedules and their last run times. A corrupt file is reported as no schedules, so that it
+ * gets rewritten.
  */
 export const readSchedule: FactReader<'schedule'> = async (host) => {
   const file = await readSchedules(host)

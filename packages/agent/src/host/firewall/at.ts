@@ -1,7 +1,7 @@
 import { FIREWALL } from '@drover/protocol'
 import { absolutePath } from '../path.ts'
 
-/** The paths of the firewall as paths that a host takes. */
+/** The firewall's file paths, as AbsolutePath values. */
 export const FIREWALL_AT = {
   folder: absolutePath(FIREWALL.folder),
   active: absolutePath(FIREWALL.active),
@@ -9,6 +9,6 @@ export const FIREWALL_AT = {
   unitFile: absolutePath(FIREWALL.unitFile),
   state: absolutePath(FIREWALL.state),
   revert: absolutePath(FIREWALL.revert),
-  /** One transaction on its way to nft, which cannot read it from a socket. */
+  /** A temporary file for passing a transaction to nft, which can't read it from a socket. */
   transaction: absolutePath('/run/drover/firewall-transaction.json'),
 } as const

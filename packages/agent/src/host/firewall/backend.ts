@@ -2,30 +2,33 @@ import type { Members, Ruleset } from '@drover/protocol'
 import type { FirewallState } from '../../core/firewall/state.ts'
 import type { PartsReader, PartsWriter } from '../parts.ts'
 
-/** What is staged: rules, and for how long they hold without a commit. */
+/** A ruleset to put on trial, and how long it applies without a commit. */
 export type Staging = { readonly ruleset: Ruleset; readonly windowMs: number }
 
-/** One way to carry a ruleset out on a host. Each verb takes the whole of what is wanted and may be repeated. */
+/**
+ * An implementation that applies a firewall ruleset on a host. Each method takes the full desired state and
+ * is idempotent.
+ */
 export type FirewallBackend = {
-  /** Travels as it is: a coordinator need not know it. */
+  /** Reported verbatim. The coordinator doesn't need to recognize it. */
   readonly name: string
-  /** Whether the host has what this backend works with. */
+  /** Returns true if the host has the tools that this backend needs. */
   readonly isThere: (host: PartsReader) => Promise<boolean>
-  /** What is in force now, as the kernel tells it. */
+  /** Reads the rules currently in effect from the kernel. */
   readonly read: (host: PartsReader) => Promise<FirewallState>
-  /** What is kept on disk for the next boot; null: nothing. */
+  /** Reads the ruleset saved for the next boot, or returns null. */
   readonly readKept: (host: PartsReader) => Promise<Ruleset | null>
-  /** Arms both dead-men, then puts the rules in force. */
+  /** Arms both rollback timers (systemd's and the kernel's), then applies the rules. */
   readonly stage: (host: PartsWriter, wanted: Staging) => Promise<void>
-  /** Keeps what is staged (or in force) for good: on disk first, then in the kernel. */
+  /** Makes the staged or active rules permanent, first on disk and then in the kernel. */
   readonly commit: (host: PartsWriter, ruleset: Ruleset) => Promise<void>
-  /** Changes the members of what is in force, on disk first. */
+  /** Updates the member addresses of the active rules, on disk first. */
   readonly setMembers: (host: PartsWriter, members: Members) => Promise<void>
   /**
-   * Puts in force what is kept on disk, or nothing where nothing is; what is staged ends by it, its timer
-   * does not.
+   * Loads the saved rules, or removes all rules if none are saved. This ends a trial but leaves its rollback
+   * timer running.
    */
   readonly restore: (host: PartsWriter) => Promise<void>
-  /** Takes all of it away; names what was there. */
+  /** Removes all of Drover's rules and files, and returns what was removed. */
   readonly remove: (host: PartsWriter) => Promise<readonly string[]>
 }

@@ -8,14 +8,17 @@ const SERVICE = FIREWALL.revertTimer.replace(/\.timer$/, '')
 const isArmed = async (host: PartsReader): Promise<boolean> =>
   !isStopped(await host.units.state(FIREWALL.revertTimer))
 
-/** Stops the timer of a stage; none is fine. What it would have loaded goes with it. */
+/**
+ * Stops the firewall trial's rollback timer, if there is one, and deletes the rules that it would have
+ * loaded.
+ */
 export const disarm = async (host: PartsWriter): Promise<void> => {
   if (await isArmed(host)) await host.units.stop(FIREWALL.revertTimer)
   await host.files.remove(FIREWALL_AT.revert)
   await host.files.removeEmpty(FIREWALL_AT.state)
 }
 
-/** Has PID 1 load the transaction after so many ms, whatever becomes of this program. */
+/** Starts a systemd timer that loads the nft transaction after `windowMs`, even if the agent dies. */
 export const armTimer = async (host: PartsWriter, transaction: string, windowMs: number): Promise<void> => {
   await disarm(host)
   await host.files.write(FIREWALL_AT.revert, transaction, 0o600)

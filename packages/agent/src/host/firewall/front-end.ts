@@ -2,28 +2,37 @@ import type { FrontEndName } from '@drover/protocol'
 import type { Pass } from '../../core/firewall/passes.ts'
 import type { PartsReader, PartsWriter } from '../parts.ts'
 
-/** How a front end differs from what is wanted of it, in rules of its own kind. */
+/** The rules that a firewall front end is missing or no longer needs, in its own syntax. */
 export type Difference = { readonly lacking: readonly string[]; readonly surplus: readonly string[] }
 
-/** A firewall that the host came with. Drover's rules in it are marked as such; no other is ever touched. */
+/**
+ * A firewall that the host already has, such as ufw or firewalld. Drover marks its own rules in it and never
+ * touches others.
+ */
 export type FrontEnd = {
   readonly name: FrontEndName
-  /** Why it counts as on; null where it is off. Starts no program where it isn't installed. */
+  /**
+   * Returns the evidence that the front end is enabled, or null if it is off. Runs no program if it isn't
+   * installed.
+   */
   readonly whyOn: (host: PartsReader) => Promise<string | null>
-  /** What shows that a table of nftables, or the output of iptables-save, is its work. */
+  /** Matches an nftables table or iptables-save output that belongs to this front end. */
   readonly mark: RegExp
-  /** Starts no program. */
+  /** Compares the front end's rules with the wanted ones, without running a program. */
   readonly compare: (host: PartsReader, wanted: readonly Pass[]) => Promise<Difference>
-  /** Both while it is on: at once and for the next boot. They may be repeated. */
+  /**
+   * `add` and `remove` need the front end to be enabled. They are idempotent, apply immediately and persist
+   * across reboots.
+   */
   readonly add: (host: PartsWriter, rules: readonly string[]) => Promise<void>
   readonly remove: (host: PartsWriter, rules: readonly string[]) => Promise<void>
-  /** Takes away what is left of Drover's in it, whether it is on or off. */
+  /** Removes whatever Drover left in the front end, whether or not it is enabled. */
   readonly forget: (host: PartsWriter) => Promise<void>
-  /** At once and for the next boot. */
+  /** Enables or disables the front end, immediately and for future boots. */
   readonly turn: (host: PartsWriter, to: 'on' | 'off') => Promise<void>
 }
 
-/** What one list has and the other hasn't. */
+/** Returns the distinct items of the first list that aren't in the second. */
 export const without = (some: readonly string[], others: readonly string[]): readonly string[] => {
   const there = new Set(others)
   return [...new Set(some)].filter((one) => !there.has(one))

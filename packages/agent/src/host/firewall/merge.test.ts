@@ -23,7 +23,7 @@ const keep = async (): Promise<void> => {
   await hostOf(on.root).firewall.stage({ ruleset: RULES, windowMs: 5_000 })
   await hostOf(on.root).firewall.commit(RULES)
 }
-/** One look of the resident agent; gives what it mended. */
+/** Runs one drift repair pass and returns the fault that it repaired. */
 const lookAfter = async (): Promise<string | null> => {
   const seen = await upkeep.look(hostOf(on.root))
   const fault = upkeep.judge(seen)

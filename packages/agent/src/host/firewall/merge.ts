@@ -5,7 +5,7 @@ import { FIREWALL_AT } from './at.ts'
 import type { Difference, FrontEnd } from './front-end.ts'
 import { FRONT_ENDS } from './front-ends/index.ts'
 
-/** The front ends that are on, each with the evidence. */
+/** Returns the enabled firewall front ends, each with the evidence that it is on. */
 export const frontEndsOn = async (
   host: PartsReader,
 ): Promise<readonly (FrontEnd & { readonly why: string })[]> => {
@@ -15,7 +15,7 @@ export const frontEndsOn = async (
   return all.flatMap(({ why, ...one }) => (why === null ? [] : [{ ...one, why }]))
 }
 
-/** How each front end that is on differs from one that lets through what these rules let in, and no more. */
+/** Compares each enabled front end with the exact rules it needs to allow these rulesets' traffic. */
 export const compareFrontEnds = async (
   host: PartsReader,
   rulesets: readonly Ruleset[],
@@ -27,13 +27,16 @@ export const compareFrontEnds = async (
     })),
   )
 
-/** Has them let that through. To open locks nobody out, so it needs no trial. */
+/**
+ * Adds the missing rules to each front end. Allowing more traffic can't lock anyone out, so no trial is
+ * needed.
+ */
 export const openFrontEnds = async (host: PartsWriter, rulesets: readonly Ruleset[]): Promise<void> => {
   for (const { frontEnd, lacking } of await compareFrontEnds(host, rulesets))
     if (lacking.length > 0) await frontEnd.add(host, lacking)
 }
 
-/** The same, and takes away what Drover has opened for other rules. */
+/** Adds the missing rules to each front end, and removes Drover's rules that are no longer needed. */
 export const alignFrontEnds = async (host: PartsWriter, rulesets: readonly Ruleset[]): Promise<void> => {
   for (const { frontEnd, lacking, surplus } of await compareFrontEnds(host, rulesets)) {
     if (lacking.length > 0) await frontEnd.add(host, lacking)
@@ -41,13 +44,16 @@ export const alignFrontEnds = async (host: PartsWriter, rulesets: readonly Rules
   }
 }
 
-/** The front end that Drover has turned off; null: none. */
+/** Returns the firewall front end that Drover disabled, or null. */
 export const readReplaced = async (host: PartsReader): Promise<FrontEndName | null> => {
   const noted = (await host.files.text(FIREWALL_AT.replaced))?.trim()
   return FRONT_END_NAMES.find((name) => name === noted) ?? null
 }
 
-/** The note is there for as long as it may be off by our doing. */
+/**
+ * Enables or disables a front end. A marker file exists for as long as Drover may be the reason that it is
+ * off.
+ */
 export const turnFrontEnd = async (
   host: PartsWriter,
   name: FrontEndName,
@@ -58,7 +64,7 @@ export const turnFrontEnd = async (
   if (to === 'on') await host.files.remove(FIREWALL_AT.replaced)
 }
 
-/** Leaves nothing of Drover's in any front end. */
+/** Removes all of Drover's rules and files from every front end. */
 export const forgetFrontEnds = async (host: PartsWriter): Promise<void> => {
   await alignFrontEnds(host, [])
   for (const frontEnd of Object.values(FRONT_ENDS)) await frontEnd.forget(host)

@@ -11,12 +11,12 @@ import type { ReadTool } from '../tools.ts'
 import { frontEndsOn } from './merge.ts'
 
 /**
- * Another firewall that decides what comes in; `frontEnd`: it is that one alone, so ports can be opened in
- * it.
+ * Another firewall that filters inbound traffic. `frontEnd` is set if it is a single supported front end, in
+ * which Drover can open ports.
  */
 export type InCharge = { readonly evidence: string; readonly frontEnd: FrontEndName | null }
 
-/** True for a name or a listing that is the work of the front end that is on. */
+/** Returns true if a table name or rule listing belongs to an enabled front end. */
 type IsIts = (text: string) => boolean
 
 const LEGACY = [
@@ -49,7 +49,7 @@ const bySaved = async (host: PartsReader, tool: ReadTool, isIts: IsIts): Promise
   return line === null ? null : `${tool}: ${line}`
 }
 
-/** Rules of the older interface of the kernel, which nft does not see; k3s's own are no firewall. */
+/** Checks legacy iptables rules, which nft can't see. k3s's own rules don't count as a firewall. */
 const byLegacy = async (host: PartsReader, isIts: IsIts): Promise<string | null> => {
   for (const [names, tool] of LEGACY) {
     if (((await host.files.text(absolutePath(names))) ?? '').trim() === '') continue
@@ -61,7 +61,10 @@ const byLegacy = async (host: PartsReader, isIts: IsIts): Promise<string | null>
   return null
 }
 
-/** Who else decides what comes in; null where nobody does. Runs some programs: about 50 ms. */
+/**
+ * Detects another firewall that filters inbound traffic, or returns null. Runs several programs and takes
+ * about 50 ms.
+ */
 export const readInCharge = async (host: PartsReader): Promise<InCharge | null> => {
   const on = await frontEndsOn(host)
   const isIts: IsIts = (text) => on.some(({ mark }) => mark.test(text))

@@ -6,11 +6,11 @@ import { type AbsolutePath, below } from '../path.ts'
 const FILES = [['state.db'], ['state.db-wal'], ['state.db-shm'], ['etcd', 'member', 'snap', 'db']] as const
 const WAL = ['etcd', 'member', 'wal'] as const
 
-/** Where the data lies that the restore to this incarnation set aside. */
+/** Returns the folder that holds the datastore as it was before the restore to this incarnation. */
 export const dataAside = (incarnation: number): AbsolutePath =>
   below(K3S_SERVER, `db.before-${String(incarnation)}`)
 
-/** The files that k3s writes to, of whichever datastore. */
+/** Returns the files that k3s writes to, for both SQLite and etcd. */
 const filesOf = async (host: HostReader, folder: AbsolutePath): Promise<readonly AbsolutePath[]> => {
   const wal = (await host.files.list(below(folder, ...WAL))) ?? []
   return [...FILES.map((names) => below(folder, ...names)), ...wal.map((name) => below(folder, ...WAL, name))]
@@ -33,8 +33,8 @@ const readAside = async (
 }
 
 /**
- * The data that restores of lives up to `incarnation` set aside, with the time at which k3s last wrote to it:
- * a rename leaves no time of its own. One of a later life is a restore that goes on.
+ * Lists the rollback copies left by restores up to `incarnation`. Each is dated by k3s's last write, because
+ * a rename leaves no timestamp. A copy with a later incarnation belongs to a restore in progress.
  */
 export const readAsides = async (
   host: HostReader,

@@ -2,33 +2,32 @@ import type { HostReader } from '../host.ts'
 import { AT } from './k3s-marks.ts'
 import { below } from '../path.ts'
 
-/** The folder of k3s's server. */
 export const K3S_SERVER = below(AT.data, 'server')
 
 const DB = below(K3S_SERVER, 'db')
 
-/** The files by which it is known what a server keeps its objects in. */
+/** The paths that show which datastore a k3s server uses. */
 export const DATASTORE = {
   folder: DB,
   sqlite: below(DB, 'state.db'),
-  /** What SQLite has not written to its file yet. */
+  /** Changes that SQLite hasn't yet written to the main file. */
   sqliteWal: below(DB, 'state.db-wal'),
-  /** k3s renames the file once all that is in it is in etcd. */
+  /** k3s renames the SQLite file to this after migrating all its data to etcd. */
   migrated: below(DB, 'state.db.migrated'),
   etcd: below(DB, 'etcd'),
-  /** There is none before etcd has taken the host in. */
+  /** Doesn't exist until the host has joined etcd. */
   member: below(DB, 'etcd', 'member'),
-  /** Where it is, k3s takes its etcd for begun, whatever its settings say. */
+  /** If this exists, k3s treats etcd as initialized regardless of its settings. */
   wal: below(DB, 'etcd', 'member', 'wal'),
 } as const
 
 /**
- * What is on the disk of a server: a datastore of SQLite that was not moved, an etcd that has begun, a
- * datastore that was moved.
+ * The datastores on a server's disk: an unmigrated SQLite database, an initialized etcd, and an already
+ * migrated SQLite database.
  */
 export type DatastoreOnDisk = { readonly sqlite: boolean; readonly etcd: boolean; readonly migrated: boolean }
 
-/** Looks at the disk; an etcd beside SQLite is a move that was cut short. */
+/** Checks which datastores exist on disk. Both etcd and SQLite means an interrupted migration. */
 export const readDatastore = async (host: HostReader): Promise<DatastoreOnDisk> => {
   const [sqlite, wal, migrated] = await Promise.all(
     [DATASTORE.sqlite, DATASTORE.wal, DATASTORE.migrated].map((path) => host.files.has(path)),
@@ -36,7 +35,7 @@ export const readDatastore = async (host: HostReader): Promise<DatastoreOnDisk> 
   return { sqlite: sqlite === true, etcd: wal === true, migrated: migrated === true }
 }
 
-/** Bytes of a datastore of SQLite, with what waits in its WAL. */
+/** Returns the size of the SQLite datastore, including its WAL. */
 export const sqliteBytes = async (host: HostReader): Promise<number> => {
   const stats = await Promise.all(
     [DATASTORE.sqlite, DATASTORE.sqliteWal].map((path) => host.files.stat(path)),

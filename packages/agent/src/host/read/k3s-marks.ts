@@ -25,7 +25,7 @@ import type { HostReader } from '../host.ts'
 import { type AbsolutePath, absolutePath } from '../path.ts'
 import { tokenHash } from './tokens.ts'
 
-/** The paths of k3s and Drover as paths that a host takes. */
+/** The paths of k3s's and Drover's files, as AbsolutePath values. */
 export const AT = {
   binary: absolutePath(K3S.binary),
   nextBinary: absolutePath(K3S.nextBinary),
@@ -45,34 +45,37 @@ export const AT = {
   state: absolutePath(DROVER.state),
 } as const
 
-/** The host's claim; `damaged` where the file is there and cannot be read as one. */
+/** Reads the host's cluster claim. Returns `damaged` if the file exists but can't be parsed. */
 export const readClaim = async (host: HostReader): Promise<Claim | null | 'damaged'> => {
   const text = await host.files.text(AT.claim)
   return text === null ? null : (parseClaim(text) ?? 'damaged')
 }
 
-/** What Drover installed here, or null. */
+/** Reads the record of the k3s that Drover installed, or returns null. */
 export const readInstalled = async (host: HostReader): Promise<Installed | null> =>
   parseInstalled((await host.files.text(AT.installed)) ?? '')
-/** How k3s was last told to start, or null. */
+/** Reads the record of what k3s was last started with, or returns null. */
 export const readStarted = async (host: HostReader): Promise<Started | null> =>
   parseStarted((await host.files.text(AT.started)) ?? '')
 
-/** Which tokens and keys of its cluster this host has. */
+/** Reads which generation of each cluster token and key this host has. */
 export const readHeld = async (host: HostReader): Promise<HeldMark> =>
   parseHeld((await host.files.text(AT.held)) ?? '')
 
-/** The file that was installed last: an upgrade that waits for k3s's restart, else the binary itself. */
+/**
+ * Returns the most recently installed k3s binary: a staged upgrade awaiting restart, or else the current
+ * binary.
+ */
 export const latestBinary = async (host: HostReader): Promise<AbsolutePath> =>
   (await host.files.has(AT.nextBinary)) ? AT.nextBinary : AT.binary
 
-/** The hash that was noted of a file, while its size and time are as noted; else null. */
+/** Returns the binary's recorded hash if its size and modification time still match, and null otherwise. */
 export const notedHash = (installed: Installed | null, stat: FileStat | null): string | null =>
   installed !== null && stat?.bytes === installed.bytes && stat.modifiedMs === installed.modifiedMs
     ? installed.sha256
     : null
 
-/** SHA-256 of the binary that k3s's next start takes. */
+/** Returns the SHA-256 of the binary that k3s will use at its next start. */
 export const binaryHash = async (host: HostReader, installed: Installed | null): Promise<string | null> => {
   const path = await latestBinary(host)
   const stat = await host.files.stat(path)
@@ -92,15 +95,15 @@ const unitHash = async (host: HostReader, path: AbsolutePath): Promise<string | 
 }
 
 /**
- * One SHA-256 over all that Drover wrote and whose change takes a restart of k3s: drop-in, tokens and keys,
- * unit; not the claim, nor labels and taints, and not by which server and CA it finds its cluster.
+ * Returns one SHA-256 over the Drover-written files whose change needs a k3s restart: the drop-in, tokens,
+ * keys and unit. It excludes the claim, labels, taints, join server and CA.
  */
 export const settingsDigest = async (host: HostReader, role: Role): Promise<string> =>
   (await settingsDigests(host, role)).settings
 
 /**
- * The digest, and as agents took it that counted more: what such a one started is not restarted for its
- * successor.
+ * Returns the settings digest, plus the digests that older Drover agents computed over more inputs. This
+ * keeps an agent upgrade from restarting k3s.
  */
 export const settingsDigests = async (
   host: HostReader,
@@ -125,12 +128,13 @@ export const settingsDigests = async (
       ].join(''),
     ),
   )
-  // Agents that counted still more gave nobody another token or key.
+  // The oldest digest formats predate credential rotation, so they only apply to hosts without a credentials
+  // marker.
   const before = held === null ? [sha256(whole.join('')), sha256(lines.join(''))] : []
   return { settings, earlier: [withLabels, ...before] }
 }
 
-/** What is on disk now, and the unit's present invocation. */
+/** Reads the current k3s binary hash, settings digests and unit invocation ID. */
 export const readOnDisk = async (host: HostReader, role: Role): Promise<OnDisk> => ({
   binary: await binaryHash(host, await readInstalled(host)),
   ...(await settingsDigests(host, role)),

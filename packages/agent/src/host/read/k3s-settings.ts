@@ -7,9 +7,9 @@ import type { HostReader } from '../host.ts'
 import { asKubelet } from '../kube.ts'
 import { type AbsolutePath, absolutePath } from '../path.ts'
 
-/** The files of a host as k3s and systemd read them: through links. */
+/** Returns a FileSource that follows symlinks, as k3s and systemd do. */
 export const fileSourceOf = ({ files }: Pick<HostReader, 'files'>): FileSource => {
-  // Paths come from people's unit files, so they may be relative or URLs.
+  // Paths come from users' unit files, so they may be relative or URLs.
   const resolve = async (path: string): Promise<AbsolutePath | null> =>
     /^(?:\/(?!\.\.?(?:\/|$))[^/\0]+)+$/.test(path) ? files.realPath(absolutePath(path)) : null
   return {
@@ -26,7 +26,9 @@ export const fileSourceOf = ({ files }: Pick<HostReader, 'files'>): FileSource =
   }
 }
 
-/** The settings that k3s runs with, from the Node of this name; null where the API doesn't answer. */
+/**
+ * Reads the settings that k3s is running with from the named Node. Returns null if the API doesn't respond.
+ */
 export const readRunningSettings = async (
   host: Pick<HostReader, 'files' | 'kube'>,
   role: Role,
@@ -37,7 +39,10 @@ export const readRunningSettings = async (
   return parseNodeSettings(answer?.body ?? '', ignored)
 }
 
-/** The files as they were before adoption. `before-drover` has those that it replaced, by their names. */
+/**
+ * Returns a view of the files as they were before adoption. The `before-drover` folder holds the replaced
+ * ones by name.
+ */
 const originalFiles = (files: FileSource, role: Role): FileSource => {
   const replaced: readonly string[] = [unitFileOf(role), `${unitFileOf(role)}.env`, K3S.configFile]
   return {
@@ -52,7 +57,7 @@ const originalFiles = (files: FileSource, role: Role): FileSource => {
   }
 }
 
-/** What an earlier Drover agent wrote wrongly into 60-adopted.yaml. */
+/** Finds the errors that an older Drover agent wrote to 60-adopted.yaml. */
 export const readDamage = async (host: Pick<HostReader, 'files'>, role: Role): Promise<Damage> => {
   const files = fileSourceOf(host)
   const adopted = await files.text(K3S.adopted)

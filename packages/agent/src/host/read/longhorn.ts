@@ -6,10 +6,13 @@ import type { KubeReader } from '../kube.ts'
 /** Where Longhorn's objects are in the Kubernetes API. */
 export const LONGHORN_API = '/apis/longhorn.io/v1beta2'
 
-/** So many Nodes still fit into one answer. */
+/** Small enough that a page of Nodes fits within the response size limit. */
 const PAGE = 100
 
-/** All pages of a list: empty where the API has no such kind, null where it doesn't answer. */
+/**
+ * Fetches all pages of a list. Returns an empty list if the kind doesn't exist, and null if the request
+ * fails.
+ */
 const list = async <T>(kube: KubeReader, path: `/${string}`, item: z.ZodType<T>): Promise<T[] | null> => {
   const schema = z.object({ metadata: z.object({ continue: z.string().default('') }), items: z.array(item) })
   const items: T[] = []

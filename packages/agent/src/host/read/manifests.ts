@@ -3,13 +3,13 @@ import type { HostReader } from '../host.ts'
 import { absolutePath, below } from '../path.ts'
 
 const FOLDER = absolutePath(MANIFESTS)
-/** Drover's are smaller, so that a larger one is somebody else's work, whatever it says. */
+/** Drover's manifests are smaller than this, so a larger file was written by someone else. */
 const LARGEST = 1_048_576
 
 /** One of Drover's manifests on this host. */
 export type ManifestFile = { readonly name: string; readonly sha256: string; readonly text: string }
 
-/** Drover's own files among the manifests of this server; none on a host that is no server. */
+/** Reads Drover's files in this server's manifests folder. Empty on a host that isn't a server. */
 export const readManifestFiles = async (host: HostReader): Promise<readonly ManifestFile[]> => {
   const found: ManifestFile[] = []
   for (const file of (await host.files.list(FOLDER)) ?? []) {

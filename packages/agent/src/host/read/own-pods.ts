@@ -4,7 +4,7 @@ import { type ListedPod, parsePodList } from '../../core/parse/pod-list.ts'
 import type { HostReader } from '../host.ts'
 import { asKubelet, KUBELET_CERTIFICATE } from '../kube.ts'
 
-/** The name of the Node that a kubelet's certificate is for; null where the text is no such certificate. */
+/** Returns the Node name in a kubelet client certificate, or null if the text isn't one. */
 export const nodeNameIn = (certificate: string): string | null => {
   try {
     return /^CN=system:node:(.+)$/m.exec(new X509Certificate(certificate).subject)?.[1] ?? null
@@ -13,7 +13,7 @@ export const nodeNameIn = (certificate: string): string | null => {
   }
 }
 
-/** The pods of this host that are meant to go on running; null where the API doesn't say. */
+/** Lists this host's long-running pods (restartPolicy Always). Returns null if the API request fails. */
 export const readOwnPods = async (host: HostReader, role: Role): Promise<readonly ListedPod[] | null> => {
   const node = nodeNameIn((await host.files.text(KUBELET_CERTIFICATE)) ?? '')
   if (node === null) return null

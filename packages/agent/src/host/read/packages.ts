@@ -3,10 +3,10 @@ import { PACKAGE_MANAGERS } from '../../core/package-commands.ts'
 import type { HostReader } from '../host.ts'
 import { absolutePath } from '../path.ts'
 
-/** Of systems that take packages only into their next boot. */
+/** Paths that indicate an image-based OS, where new packages only take effect after a reboot. */
 const IMAGE_BASED = ['/run/ostree-booted', '/usr/sbin/transactional-update'].map((path) => absolutePath(path))
 
-/** What installs packages on this host; null where Drover can't. */
+/** Detects the host's package manager. Returns null if Drover can't install packages there. */
 export const readPackageManager = async ({ files }: HostReader): Promise<PackageManager | null> => {
   for (const sign of IMAGE_BASED) if (await files.has(sign)) return null
   for (const name of PACKAGE_MANAGERS) if (await files.has(absolutePath(`/usr/bin/${name}`))) return name
@@ -21,7 +21,7 @@ export const hasPrograms = async ({ tools }: HostReader, set: PackageSet): Promi
 export const isPreparedFor = async (host: HostReader, set: PackageSet): Promise<boolean> =>
   (await host.files.has(absolutePath(packagesMark(set)))) && hasPrograms(host, set)
 
-/** The fact `installable`. */
+/** Reads the `installable` fact: the add-on package sets that Drover can install and the host still needs. */
 export const readInstallable = async (host: HostReader): Promise<readonly PackageSet[]> => {
   const sets = (await readPackageManager(host)) === null ? [] : (Object.keys(PACKAGE_SETS) as PackageSet[])
   const prepared = await Promise.all(sets.map((set) => isPreparedFor(host, set)))

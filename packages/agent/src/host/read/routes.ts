@@ -4,15 +4,15 @@ import { readRouteUnit, type WantedRoute } from '../../core/route/unit.ts'
 import type { HostReader } from '../host.ts'
 import { absolutePath } from '../path.ts'
 
-/** The unit file of the routes that Drover makes. */
+/** The unit file that creates Drover's dummy default route. */
 export const ROUTE_UNIT_FILE = absolutePath(ROUTE.unitFile)
 
 const TABLE = absolutePath('/proc/net/route')
 
-/** The IPv4 routes of the main table: one small file, no program. */
+/** Reads the IPv4 main routing table from /proc, without running a program. */
 export const readRoutes = async (host: HostReader): Promise<readonly ProcRoute[]> =>
   parseProcRoute((await host.files.text(TABLE)) ?? '')
 
-/** What the unit of ours on this host was written for; null where there is none. */
+/** Reads the service route from Drover's route unit on this host. Returns null if there is no such unit. */
 export const readKeptRoute = async (host: HostReader): Promise<WantedRoute | null> =>
   readRouteUnit((await host.files.text(ROUTE_UNIT_FILE)) ?? '')

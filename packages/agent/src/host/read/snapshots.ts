@@ -11,17 +11,16 @@ import { AT, readHeld } from './k3s-marks.ts'
 import { type AbsolutePath, below } from '../path.ts'
 import { tokenHash } from './tokens.ts'
 
-/** The folder of a snapshot. */
 export const snapshotFolder = (name: string): AbsolutePath =>
   below(AT.snapshots, SnapshotNameSchema.parse(name))
 
 const FILES: Readonly<Record<Datastore, string>> = { sqlite: 'state.db', etcd: 'etcd.db' }
 
-/** Its copy of the datastore. */
+/** Returns the path of a snapshot's data file. */
 export const snapshotFile = ({ name, datastore }: Pick<Snapshot, 'name' | 'datastore'>): AbsolutePath =>
   below(snapshotFolder(name), FILES[datastore])
 
-/** Bytes of what a folder of a snapshot holds of a datastore, whole or not. */
+/** Returns the size of the data files in a snapshot's folder, whether complete or not. */
 export const snapshotBytes = async (host: HostReader, name: string): Promise<number> => {
   const stats = await Promise.all(
     Object.values(FILES).map((file) => host.files.stat(below(snapshotFolder(name), file))),
@@ -29,30 +28,33 @@ export const snapshotBytes = async (host: HostReader, name: string): Promise<num
   return stats.reduce((sum, stat) => sum + (stat?.bytes ?? 0), 0)
 }
 
-/** What is known of it; written last. */
+/** Returns the path of a snapshot's meta.json, which is written last. */
 export const metaFile = (name: string): AbsolutePath => below(snapshotFolder(name), 'meta.json')
 
 /** An empty file that marks a snapshot whose data was found to have the wrong checksum. */
 export const damageMark = (name: string): AbsolutePath => below(snapshotFolder(name), 'damaged')
 
-/** Names of all folders of snapshots, whole or not. */
+/** Lists the names of all snapshot folders, including incomplete ones. */
 export const snapshotNames = async (host: HostReader): Promise<readonly string[]> =>
   ((await host.files.list(AT.snapshots)) ?? []).filter((name) => SnapshotNameSchema.safeParse(name).success)
 
 /**
- * The first 12 hex digits of the server token's SHA-256, whatever CA its file names; empty where there is
- * none.
+ * Returns the first 12 hex digits of the server token's SHA-256, ignoring its CA prefix. Empty if there is no
+ * token.
  */
 export const presentPrint = async (host: HostReader): Promise<string> =>
   ((await tokenHash(host, AT.serverToken)) ?? '').slice(0, 12)
 
-/** The server tokens by their prints that open snapshots of this host's cluster, also from before a rotation. */
+/**
+ * Returns the fingerprints of the current and previous server tokens that can decrypt this cluster's
+ * snapshots.
+ */
 export const knownPrints = async (host: HostReader): Promise<readonly string[]> => [
   await presentPrint(host),
   ...(await readHeld(host)).earlier,
 ]
 
-/** What a snapshot's meta.json says; null where it is missing, damaged or of another name. */
+/** Reads a snapshot's meta.json. Returns null if it is missing, corrupt or names another snapshot. */
 export const readSnapshot = async (host: HostReader, name: string): Promise<Snapshot | null> => {
   const snapshot = parseMeta((await host.files.text(metaFile(name))) ?? '')
   return snapshot?.name === name ? snapshot : null
@@ -91,8 +93,8 @@ const readFacts = async (
 }
 
 /**
- * All snapshots on this host, newest first, for retention. One without its data counts as degraded: it pushes
- * out no other, and its folder is removed when its time comes.
+ * Lists all snapshots on this host for retention, newest first. A snapshot without valid data counts as
+ * degraded, so it displaces no other and is deleted when it expires.
  */
 export const readAllSnapshots = (host: HostReader): Promise<readonly SnapshotFact[]> =>
   readFacts(host, async (name) => {
@@ -102,6 +104,6 @@ export const readAllSnapshots = (host: HostReader): Promise<readonly SnapshotFac
       : { ...snapshot, grade: 'degraded' }
   })
 
-/** The newest complete snapshots on this host, as many as a host reports. */
+/** Lists the newest complete snapshots on this host, up to the limit of a host report. */
 export const readSnapshots = async (host: HostReader): Promise<SnapshotFact[]> =>
   (await readFacts(host, (name) => readCompleteSnapshot(host, name))).slice(0, MOST_SNAPSHOTS)

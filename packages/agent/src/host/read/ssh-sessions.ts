@@ -2,14 +2,11 @@ import type { SshSession } from '@drover/protocol'
 import { sshPorts, sshSessions } from '../../core/firewall/ssh-sessions.ts'
 import type { HostReader } from '../host.ts'
 
-/** The ports on which somebody may come in by SSH. Runs one program. */
+/** Returns the ports that accept SSH connections. Runs `ss` once. */
 export const readSshPorts = async (host: HostReader): Promise<readonly number[]> =>
   sshPorts((await host.tools.read('ss', ['-tlnpH'])).stdout)
 
-/**
- * The SSH sessions to these ports that are open now. Runs one program; the kernel sorts the rest of the
- * connections out.
- */
+/** Returns the open SSH sessions on these ports. Runs `ss` once, with a filter that the kernel applies. */
 export const readSshSessions = async (
   host: HostReader,
   ports: readonly number[],

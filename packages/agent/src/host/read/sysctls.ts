@@ -12,7 +12,10 @@ import { parseSysctlFile } from '../../core/sysctl/sysctl-file.ts'
 import type { HostReader } from '../host.ts'
 import { absolutePath } from '../path.ts'
 
-/** What cannot be read (a link to /dev/null, which hides files of its name; a folder) sets nothing. */
+/**
+ * An unreadable entry sets nothing. Examples are a folder, or a symlink to /dev/null that masks files of the
+ * same name.
+ */
 const textOf = (host: HostReader, path: string): Promise<string> =>
   host.files.text(absolutePath(path)).then(
     (text) => text ?? '',
@@ -26,7 +29,7 @@ const valuesOf = (texts: readonly (readonly [name: string, text: string | undefi
     ),
   )
 
-/** The values that the kernel has now; one that it does not show is left out. */
+/** Reads the kernel's current sysctl values, omitting any that it doesn't expose. */
 export const readSysctlsNow = async (host: HostReader): Promise<SysctlValues> =>
   valuesOf(
     await Promise.all(
@@ -53,7 +56,10 @@ const readLater = async (host: HostReader): Promise<Sysctls['later']> => {
   )
 }
 
-/** How this host's kernel values stand: a dozen small reads, made to be called every few seconds. */
+/**
+ * Reads the current, persisted, original and overridden sysctl values. It takes about a dozen small reads, so
+ * it can run every few seconds.
+ */
 export const readSysctls = async (host: HostReader): Promise<Sysctls> => {
   const [now, file, before, later] = await Promise.all([
     readSysctlsNow(host),

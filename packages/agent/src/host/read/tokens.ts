@@ -4,43 +4,45 @@ import { bareToken, caOf, type TokenUser } from '../../core/k3s/token.ts'
 import type { HostReader } from '../host.ts'
 import { type AbsolutePath, absolutePath } from '../path.ts'
 
-/** A token file of ours, and whom k3s sends it as. */
+/** A Drover-written token file and the k3s user that it authenticates. */
 type TokenFile = { readonly path: AbsolutePath; readonly user: TokenUser }
 
 const AGENT: TokenFile = { path: absolutePath(K3S.agentToken), user: 'node' }
 const SERVER: TokenFile = { path: absolutePath(K3S.serverToken), user: 'server' }
 
-/** The token files that k3s of a role is given. */
+/** Returns the token files for a k3s role. */
 export const tokenFiles = (role: Role): readonly TokenFile[] =>
   role === 'server' ? [SERVER, AGENT] : [AGENT]
 
 /**
- * SHA-256 of a token file as it is without the name of a CA, which changes neither what the token opens nor
- * what runs; null where there is none.
+ * Returns the SHA-256 of a token file without its CA prefix, or null if it is missing. The prefix affects
+ * neither what the token decrypts nor how k3s runs.
  */
 export const tokenHash = async (host: HostReader, path: AbsolutePath): Promise<string | null> => {
   const text = await host.files.text(path)
   return text === null ? null : createHash('sha256').update(bareToken(text)).digest('hex')
 }
 
-/** The CA that all token files of a role name; null where one of them names none, or another. */
+/** Returns the CA hash that all of a role's token files pin, or null if any pins none or a different one. */
 export const readPinned = async (host: HostReader, role: Role): Promise<string | null> => {
   const texts = await Promise.all(tokenFiles(role).map(({ path }) => host.files.text(path)))
   const [first = null, ...others] = texts.map((text) => caOf(text ?? ''))
   return others.every((ca) => ca === first) ? first : null
 }
 
-/** k3s writes this at each start, with the hash of the CA that it serves: nobody has to hash it again. */
+/**
+ * k3s writes this file at each start with the hash of the CA that it serves, so Drover needn't compute it.
+ */
 const OWN = absolutePath(`${K3S.data}/server/token`)
 
 const OWN_AGENT = absolutePath(`${K3S.data}/server/agent-token`)
 
-/** The tokens of a cluster without the name of its CA, and that CA as k3s hashes it. */
+/** A cluster's tokens without their CA prefix, and the CA hash in k3s's format. */
 export type ClusterTokens = { readonly server: string; readonly agent: string; readonly ca: string | null }
 
 /**
- * The tokens that the server on this host goes by; null where there is none. k3s writes them at each start;
- * where the cluster has no agent token of its own, that file is a link to the other.
+ * Reads the tokens that this host's k3s server uses, or returns null. k3s writes them at each start. Without
+ * a separate agent token, that file is a symlink to the server token.
  */
 export const readClusterTokens = async (host: HostReader): Promise<ClusterTokens | null> => {
   const server = (await host.files.text(OWN))?.trim() ?? ''
@@ -50,7 +52,10 @@ export const readClusterTokens = async (host: HostReader): Promise<ClusterTokens
   return { server: bareToken(server), agent: bareToken(agent === '' ? server : agent), ca: caOf(server) }
 }
 
-/** Which CA this host's k3s serves and which it asks for; null where it has no tokens of ours. */
+/**
+ * Reads which CA this host's k3s serves and which it pins. Returns null if the host has no Drover-written
+ * tokens.
+ */
 export const readTrust = async (host: HostReader): Promise<ToldFacts['trust']> => {
   if (!(await host.files.has(AGENT.path))) return null
   const role = (await host.files.has(SERVER.path)) ? 'server' : 'agent'

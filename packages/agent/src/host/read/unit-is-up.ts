@@ -6,11 +6,9 @@ import { absolutePath } from '../path.ts'
 const FLANNEL = absolutePath('/run/flannel/subnet.env')
 
 /**
- * Whether the k3s of a host is up. A server's unit becomes active when it is; an agent's can stay
- * `activating` for five minutes although its Node is Ready: before it says so, k3s's network policy
- * controller waits for a newer heartbeat of the Ready condition than its own start, and where the Node was
- * Ready first the kubelet writes the next one only after five minutes (seen with v1.36.2). So an agent counts
- * as up too once its kubelet is healthy and flannel has its subnet.
+ * Returns true if a host's k3s is up. A k3s agent's unit can stay `activating` for five minutes while its
+ * Node is Ready, because the network policy controller waits for a Ready heartbeat newer than its own start
+ * (seen with v1.36.2). So an agent also counts as up once its kubelet is healthy and flannel has a subnet.
  */
 export const unitIsUp = async (host: HostReader, role: Role, unit: UnitState): Promise<boolean> => {
   if (unit.active === 'active') return true

@@ -13,18 +13,20 @@ import type { HostReader } from '../host.ts'
 import { absolutePath } from '../path.ts'
 import { isStopped } from '../units.ts'
 
-/** What keeps the shared address, as paths that a host takes; the mark says that keepalived has the rest. */
+/** The virtual IP's file paths. The marker records the settings that keepalived was configured with. */
 export const VIP_AT = {
   unitFile: absolutePath(VIP.unitFile),
   config: absolutePath(VIP.config),
   mark: absolutePath(DROVER.vip),
 } as const
 
-/** The part that this host was given last; null: none. */
+/** Reads the virtual IP settings last applied to this host, or returns null. */
 export const readVipPart = async (host: HostReader): Promise<VipPart | null> =>
   jsonAs(VipPartSchema, (await host.files.text(VIP_AT.mark)) ?? '')
 
-/** True where the files say just this, and keepalived runs by them, now and after a boot. */
+/**
+ * Returns true if the keepalived files match these settings and its unit is running, enabled and up to date.
+ */
 export const isVipKept = async (host: HostReader, part: VipPart): Promise<boolean> => {
   const unit = await host.units.state(VIP.unit)
   return (
@@ -36,7 +38,10 @@ export const isVipKept = async (host: HostReader, part: VipPart): Promise<boolea
   )
 }
 
-/** Names of the packages that are missing, as every distribution has them; null: none. */
+/**
+ * Returns the missing packages that the virtual IP needs, separated by spaces, or null. The names are the
+ * same in all distributions.
+ */
 export const missingVipTools = async (host: HostReader): Promise<string | null> => {
   const missing: string[] = []
   for (const [name, path] of Object.entries(VIP_TOOLS))
@@ -44,10 +49,7 @@ export const missingVipTools = async (host: HostReader): Promise<string | null> 
   return missing.length === 0 ? null : missing.join(' ')
 }
 
-/**
- * The address that the pod of kube-vip keeps, by the manifest that Drover gave k3s for it; null: there is
- * none.
- */
+/** Reads the virtual IP from Drover's kube-vip manifest. Returns null if there is no such manifest. */
 export const readPodsAddress = async (host: HostReader): Promise<string | null> => {
   const text = await host.files.text(absolutePath(manifestPath(VIP.manifest)))
   return /\{ name: address, value: "([\d.]{7,15})" \}/.exec(text ?? '')?.[1] ?? null
@@ -58,7 +60,10 @@ const holds = async (host: HostReader, address: string): Promise<boolean> => {
   return stdout.includes(` ${address}/`)
 }
 
-/** The fact `vip`. */
+/**
+ * Reads the `vip` fact: the applied settings, whether this host holds the virtual IP, and any missing
+ * packages.
+ */
 export const readVip = async (host: HostReader): Promise<ToldFacts['vip']> => {
   const [part, lacks] = [await readVipPart(host), await missingVipTools(host)]
   const address = part?.address ?? (await readPodsAddress(host))

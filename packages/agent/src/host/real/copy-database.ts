@@ -6,18 +6,18 @@ import type { DatabaseCopy } from '../sqlite.ts'
 import { orNull } from './errno.ts'
 import { syncFolder } from './write-files.ts'
 
-/** Pages copied between two looks at other work: 4 MiB of a database with pages of 4 KiB. */
+/** The pages to copy before yielding to other work: 4 MiB with 4 KiB pages. */
 const PAGES = 1024
 
 type Sqlite = typeof import('node:sqlite')
 
 /**
- * Copies a database by SQLite's backup API within one read transaction, so that writers neither disturb it
- * nor make it begin again; then has the copy stand alone (no WAL), checks it and counts in it. `root` comes
- * before every path.
+ * Copies a database with SQLite's backup API in one read transaction, so that writers can't corrupt or
+ * restart the copy. It then makes the copy self-contained (no WAL), verifies it and runs the count query.
+ * `root` is prefixed to every path.
  */
 export const copyDatabase = async (root: string, { from, to, count }: DatabaseCopy): Promise<number> => {
-  const sqlite = await import('node:sqlite') // some MB: only what runs for a short while ever copies one
+  const sqlite = await import('node:sqlite') // Imported lazily because it costs several MB, and only short-lived processes copy databases.
   const target = `${root}${to}`
   await makeEmpty(target)
   try {
@@ -32,7 +32,9 @@ export const copyDatabase = async (root: string, { from, to, count }: DatabaseCo
   }
 }
 
-/** A file of ours from the first byte on; what a crash left under the name goes first. */
+/**
+ * Creates a new, empty file owned by the agent, after deleting anything that a crash left under that name.
+ */
 const makeEmpty = async (path: string): Promise<void> => {
   for (const end of ['', '-journal', '-wal', '-shm']) await orNull(unlink(`${path}${end}`))
   await (await open(path, 'wx', 0o600)).close()
@@ -65,7 +67,7 @@ const OBJECTS = `SELECT k.name FROM kine AS k WHERE k.deleted = 0 AND k.name >= 
   AND k.id = (SELECT max(id) FROM kine WHERE name = k.name) ORDER BY k.id`
 
 /**
- * The keys of all objects in a database that nobody writes to, the oldest first; `root` as above. Throws
+ * Returns the object keys in an idle kine database, oldest first. `root` is prefixed to the path. Throws
  * DroverError snapshot.damaged.
  */
 export const objectKeys = async (root: string, path: string): Promise<readonly string[]> => {
@@ -88,7 +90,7 @@ const values = (database: DatabaseSync, query: string): readonly unknown[] =>
 const DAMAGED = new Set([1, 11, 26]) // SQLITE_ERROR (no such table), SQLITE_CORRUPT, SQLITE_NOTADB
 const FULL = 13
 
-/** The low byte of SQLite's extended code tells the kind of the fault. */
+/** The low byte of SQLite's extended error code is the primary code. */
 const codeOf = (error: unknown): number =>
   error instanceof Error && 'errcode' in error && typeof error.errcode === 'number'
     ? error.errcode & 0xff

@@ -12,12 +12,12 @@ import { errnoOf, orNull } from './errno.ts'
 import { alsoAt, readCertificates } from './loopback.ts'
 import { syncFolder } from './write-files.ts'
 
-/** A member that gives nothing for so long (ms) gives nothing more. */
+/** The snapshot fails if etcd sends nothing for this long. */
 const SILENCE_MS = 60_000
-/** etcd sends pieces of 32 KiB. */
+/** etcd sends chunks of 32 KiB. */
 const LONGEST_LINE = 1_048_576
 const NEWLINE = 10
-/** etcd's data are pages, and behind them is their SHA-256. */
+/** An etcd snapshot consists of whole pages followed by their SHA-256. */
 const SEAL = 32
 const PAGE = 512
 
@@ -25,8 +25,8 @@ const cut = (message: string): DroverError =>
   new DroverError('etcd.copy', `etcd on this host didn't deliver a complete copy: ${message}`)
 
 /**
- * Writes what this host's etcd member gives of itself to a new, durable file (0600), piece by piece, and
- * checks etcd's own seal; resolves with its bytes.
+ * Streams a snapshot of this host's etcd member to a new, durable file (0600) and verifies its checksum.
+ * Resolves with the size in bytes.
  */
 export const copyEtcd = async (
   asked: LoopbackRequest,
@@ -85,7 +85,7 @@ const receive = async (
     if (read.is === 'refused') throw cut(read.words)
     const piece = Buffer.from(read.base64, 'base64')
     seal.take(piece)
-    await file.writeFile(piece) // all of it: write may be short where the disk fills
+    await file.writeFile(piece) // writeFile writes everything, whereas write may stop short on a full disk.
     bytes += piece.length
     onBytes(bytes)
   }
@@ -98,7 +98,7 @@ const receive = async (
   return bytes
 }
 
-/** Lines of an answer, each of bounded length; the last one may lack its end. */
+/** Yields the lines of a response, limiting their length. The last line may lack a newline. */
 async function* linesOf(answer: IncomingMessage): AsyncGenerator<string> {
   let rest: Buffer = Buffer.alloc(0)
   for await (const chunk of answer as AsyncIterable<Buffer>) {
@@ -112,7 +112,7 @@ async function* linesOf(answer: IncomingMessage): AsyncGenerator<string> {
   if (rest.length > 0) yield rest.toString('utf8')
 }
 
-/** Reckons the SHA-256 over all but the last bytes, and compares it with those. */
+/** Hashes everything but the last 32 bytes of a stream, and compares the hash with those bytes. */
 const openSeal = (): { readonly take: (piece: Buffer) => void; readonly holds: () => boolean } => {
   const hash = createHash('sha256')
   let tail: Buffer = Buffer.alloc(0)

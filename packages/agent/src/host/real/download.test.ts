@@ -168,7 +168,7 @@ describe('a download', () => {
       { bytes: BODY.length, sha256: SHA },
     ])
     expect(proxy.asked).toEqual([`CONNECT ${new URL(file).host}`, `GET ${plain}`])
-    // its certificate is nobody's here, and that is still looked at
+    // The certificate is still verified through the proxy, and this one is self-signed.
     await expect(fetch(file)).rejects.toThrow('self-signed certificate')
     set(`HTTPS_PROXY=${proxy.url.replace('//', '//anna:wrong@')}`)
     await expect(fetch(file, { pin })).rejects.toThrow(

@@ -17,7 +17,7 @@ const LEAST_PER_STALL = 1024 * 60
 
 const bad = (message: string): DroverError => new DroverError('binary.origin', message)
 
-/** A download for the host under `root`. */
+/** A download to the host whose file system is under `root`. */
 type Rooted = Download & { readonly root: string }
 type Server = Pick<Rooted, 'pin' | 'authorization' | 'root'>
 
@@ -64,8 +64,7 @@ const askPinned = async (
 }
 
 /**
- * The answer that holds the file, after at most five redirects; never from https to http, never away from a
- * pinned server.
+ * Follows up to five redirects to the file. It never goes from HTTPS to HTTP, or away from a pinned server.
  */
 const follow = async (from: string, server: Server, signal: AbortSignal): Promise<IncomingMessage> => {
   let url = new URL(from)
@@ -92,7 +91,7 @@ const sizeOf = (answer: IncomingMessage): number | null => {
   return Number.isInteger(length) && length >= 0 ? length : null
 }
 
-/** Ends an answer that brings less than 1 KiB/s over a minute. */
+/** Aborts a response that averages less than 1 KiB/s over a minute. */
 const watchSpeed = (answer: IncomingMessage, had: () => number): (() => void) => {
   let before = 0
   const timer = setInterval(() => {
@@ -124,7 +123,7 @@ const receive = async (
       if (bytes > (total ?? download.maxBytes))
         throw new WrongOrigin('the origin sent more than it had announced')
       hash.update(chunk)
-      await file.writeFile(chunk) // all of it: write may be short where the disk fills
+      await file.writeFile(chunk) // writeFile writes everything, whereas write may stop short on a full disk.
       download.onBytes(bytes, total)
     }
     if (total !== null && bytes < total)
@@ -138,7 +137,7 @@ const receive = async (
   return { bytes, sha256: hash.digest('hex') }
 }
 
-/** What ended a try, in words for people. */
+/** Converts the error of a failed attempt to a DroverError with a readable message. */
 const faultOf = (error: unknown): DroverError => {
   const message = error instanceof Error ? error.message : String(error)
   if (message.startsWith('ENOSPC'))
@@ -146,7 +145,10 @@ const faultOf = (error: unknown): DroverError => {
   return error instanceof DroverError ? error : bad(message)
 }
 
-/** Gives the pause, in ms, before the next try; null where there is none, or it would bring the same. */
+/**
+ * Creates a function that returns the delay in ms before the next attempt, or null if attempts are exhausted
+ * or a retry wouldn't help.
+ */
 const patience = ({ url, onBusy }: Download): ((fault: DroverError) => number | null) => {
   let left = TRIES - 1
   let waited = 0
@@ -164,8 +166,8 @@ const patience = ({ url, onBusy }: Download): ((fault: DroverError) => number | 
 }
 
 /**
- * Fetches a file to a path under `root`; three tries, each from the start, and as many more as an origin that
- * is busy asks for; what is half there is removed.
+ * Downloads a file to a path under `root`, deleting partial files. It makes three attempts, each from the
+ * start, plus any retries that a busy server asks for.
  */
 export const downloadTo = async (
   root: string,

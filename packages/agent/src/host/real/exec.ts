@@ -3,16 +3,16 @@ import { existsSync } from 'node:fs'
 import { K3S_TOOLS, type RunResult, TOOL_FOLDERS } from '../tools.ts'
 
 const CAP = 262_144
-/** After this long a program that was killed is no longer waited for. */
+/** How long to wait for a killed program to exit. */
 const GIVE_UP_MS = 5_000
 const ENV = { PATH: TOOL_FOLDERS.join(':'), LANG: 'C', HOME: '/nonexistent' } as const
-/** k3s's iptables is a script that looks for its other half. */
+/** k3s's bundled iptables is a script that finds its binary through PATH. */
 const envOf = (file: string): Readonly<Record<string, string>> =>
   file.startsWith(K3S_TOOLS) ? { ...ENV, PATH: `${ENV.PATH}:${K3S_TOOLS}` } : ENV
 
 /**
- * Absolute path of a program of the fixed folders, or null where none of them has it; `k3s/NAME` is k3s's
- * own.
+ * Returns a program's absolute path in the fixed tool folders, or null. `k3s/NAME` refers to k3s's bundled
+ * program.
  */
 export const toolPath = (name: string): string | null => {
   const [, ofK3s] = /^k3s\/(.+)$/.exec(name) ?? []
@@ -21,7 +21,7 @@ export const toolPath = (name: string): string | null => {
   return paths.find((path) => existsSync(path)) ?? null
 }
 
-/** Keeps the first and the last bytes of an output, 256 KiB each unless told otherwise. */
+/** Keeps the start and end of a program's output, 256 KiB each by default. */
 class Capped {
   private head = Buffer.alloc(0)
   private tail = Buffer.alloc(0)
@@ -32,7 +32,6 @@ class Capped {
     this.cap = cap
   }
 
-  /** Takes one more chunk. */
   add(chunk: Buffer): void {
     const room = this.cap - this.head.length
     if (room > 0) this.head = Buffer.concat([this.head, chunk.subarray(0, room)])
@@ -43,27 +42,30 @@ class Capped {
     this.tail = joined.subarray(Math.max(0, joined.length - this.cap))
   }
 
-  /** The text kept, with a note of what was left out. */
+  /** Returns the retained text, with a note of how many bytes were omitted. */
   text(): string {
     const gap = this.dropped > 0 ? `\n… ${String(this.dropped)} bytes left out …\n` : ''
     return this.head.toString('utf8') + gap + this.tail.toString('utf8')
   }
 }
 
-/** What to run: absolute path, argv, text for standard input (closed without), time limit in ms. */
+/**
+ * A program to run, by absolute path. Standard input is closed after `stdin` is written, or immediately if
+ * there is none.
+ */
 export type Run = {
   readonly file: string
   readonly args: readonly string[]
   readonly stdin?: string | undefined
   readonly timeoutMs: number
-  /** How many bytes of standard output are kept from its beginning, and as many from its end. */
+  /** The number of bytes to keep from each end of standard output. */
   readonly keepBytes?: number | undefined
 }
 
 /**
- * Runs one program without a shell: clean environment, working folder `/`, outputs capped, killed with its
- * group at the time limit. A grandchild that keeps the pipes open does not hold it up: it ends one second
- * after the program.
+ * Runs a program without a shell, with a clean environment, `/` as working folder and capped output. On
+ * timeout, its process group is killed. If a grandchild keeps the pipes open, this resolves one second after
+ * the program exits.
  */
 export const runProgram = (run: Run): Promise<RunResult> =>
   new Promise((resolve) => {
@@ -80,7 +82,7 @@ export const runProgram = (run: Run): Promise<RunResult> =>
     const kill = (): void => {
       timedOut = true
       if (child.pid !== undefined) killGroup(child.pid)
-      setTimeout(() => end(null), GIVE_UP_MS).unref() // one that hangs in the kernel cannot even be killed
+      setTimeout(() => end(null), GIVE_UP_MS).unref() // A process stuck in the kernel can't be killed.
     }
     const timer = setTimeout(kill, run.timeoutMs)
     const end = (code: number | null): void => {
@@ -96,7 +98,7 @@ export const runProgram = (run: Run): Promise<RunResult> =>
       end(null)
     })
     child.on('close', (code) => end(code))
-    // On a busy host that second may pass before the pipes were read at all: they get one more turn.
+    // On a busy host the second may pass before the pipes are read, so allow one more event loop iteration.
     child.on('exit', (code) => setTimeout(() => setImmediate(end, code), 1000).unref())
     child.stdin.on('error', () => undefined)
     child.stdin.end(run.stdin ?? '')
@@ -106,6 +108,6 @@ const killGroup = (pid: number): void => {
   try {
     process.kill(-pid, 'SIGKILL')
   } catch {
-    // it has ended meanwhile
+    // The process has already exited.
   }
 }

@@ -2,12 +2,12 @@ import { spawn } from 'node:child_process'
 import type { ReadTool } from '../tools.ts'
 import { toolPath } from './exec.ts'
 
-/** What is told of a program that goes on: that it said something, and its end. */
+/** Callbacks for a long-running program's output and exit. */
 export type Following = { readonly onOutput: () => void; readonly onEnd: () => void }
 
 /**
- * Starts a program that only reads and goes on until it is stopped; ends at once where the host does not have
- * it.
+ * Starts a long-running, read-only program and returns a function that stops it. Calls `onEnd` immediately if
+ * the program isn't installed.
  */
 export const followTool = (
   tool: ReadTool,

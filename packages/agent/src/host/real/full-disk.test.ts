@@ -8,10 +8,7 @@ import { fileURLToPath } from 'node:url'
 import { build } from 'esbuild'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 
-/**
- * A file system of its own for the copy, smaller than the database; in a mount namespace, so that nobody else
- * sees it.
- */
+/** Mounts a tmpfs smaller than the database as the copy's target, in a private mount namespace. */
 const SCRIPT = 'mount -t tmpfs -o size="$1" tmpfs "$2/small" && exec "$3" "$2/copy.mjs" "$2"'
 
 const PROGRAM = `

@@ -4,7 +4,7 @@ import { PROXY_FILE, readProxyFile } from '../../core/proxy-file.ts'
 import { errnoOf } from './errno.ts'
 
 /**
- * The proxies that the host under `root` was installed with; read each time, so that a change needs no
+ * Reads the proxy settings of the host under `root`. They are read on every call, so a change needs no
  * restart.
  */
 export const hostProxies = (root = ''): Proxies => {

@@ -17,7 +17,7 @@ describe('lines', () => {
   it('come one by one until there are enough', async () => {
     const lines: string[] = []
     const take = (line: string): boolean => lines.push(line) < 2
-    // its help has many lines, and needs neither systemd nor a journal
+    // `systemctl --help` prints many lines and needs neither systemd nor a journal.
     expect(await sources.lines('systemctl', ['--help', '--no-pager'], take)).toEqual({
       end: 'enough',
       stderr: '',

@@ -6,10 +6,10 @@ import type { LogSources } from '../log-sources.ts'
 import type { HostReader } from '../host.ts'
 import { toolPath } from './exec.ts'
 
-/** Who asks waits for 10 s: what was found until then is told. */
+/** The requester waits 10 s, so stop earlier and return the lines found so far. */
 const LIMIT_MS = 7_000
 
-/** The logs of this machine. */
+/** Creates access to this machine's logs. */
 export const realLogSources = ({ tools, files }: Pick<HostReader, 'tools' | 'files'>): LogSources => ({
   read: tools.read,
   list: files.list,
@@ -46,10 +46,10 @@ const readLines: LogSources['lines'] = async (tool, args, take) => {
   return { end: state.end, stderr }
 }
 
-/** Longer lines than this are cut. */
+/** Longer lines are truncated. */
 const LONGEST = 1_048_576
 
-/** The readline module would stay in the memory of the resident agent. */
+/** Avoids node:readline, which would stay in the resident agent's memory. */
 async function* linesOf(output: AsyncIterable<Buffer>): AsyncGenerator<string> {
   const decoder = new TextDecoder()
   let rest = ''

@@ -6,8 +6,8 @@ import type { Loopback, LoopbackAnswer, LoopbackRequest } from '../loopback.ts'
 const MAX = 65_536
 
 /**
- * Where else to ask once a request has failed: in a cluster of IPv6 the kubelet and etcd listen on ::1 alone.
- * Null where the fault is another one, or that was asked.
+ * Returns the ::1 URL to try after 127.0.0.1 refused a connection, or null otherwise. In an IPv6 cluster, the
+ * kubelet and etcd listen only on ::1.
  */
 export const alsoAt = (url: URL, { code }: NodeJS.ErrnoException): URL | null =>
   code === 'ECONNREFUSED' && url.hostname === '127.0.0.1'
@@ -17,8 +17,8 @@ export const alsoAt = (url: URL, { code }: NodeJS.ErrnoException): URL | null =>
 type Sending = { readonly url: URL; readonly options: RequestOptions; readonly asked: LoopbackRequest }
 
 /**
- * A kept connection may have been closed by the other side just now: that is no answer, and it is asked again
- * on a new one.
+ * The server may have just closed a kept-alive connection, so a request that fails on one is retried on a new
+ * connection.
  */
 const send = ({ url, options, asked }: Sending): Promise<LoopbackAnswer | null> =>
   new Promise((resolve) => {
@@ -38,8 +38,8 @@ const send = ({ url, options, asked }: Sending): Promise<LoopbackAnswer | null> 
   })
 
 /**
- * Asks this host alone: throws RangeError for any other address. Keeps connections by TLS for the next
- * request: etcd is asked several times a second, and each handshake costs k3s as much as us.
+ * Creates an HTTP client for this host only, which throws RangeError for other addresses. It reuses TLS
+ * connections, because etcd is queried several times a second and handshakes are costly for both sides.
  */
 export const createLoopback = (): Loopback => {
   let kept: Agent | null = null
@@ -67,7 +67,7 @@ export const createLoopback = (): Loopback => {
   }
 }
 
-/** The certificates and the key that a request names; null where one of them cannot be read. */
+/** Reads the certificate and key files that a request names. Returns null if any is unreadable. */
 export const readCertificates = async (
   asked: Pick<LoopbackRequest, 'ca' | 'cert' | 'key'>,
 ): Promise<Record<string, Buffer> | null> => {

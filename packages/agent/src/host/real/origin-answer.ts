@@ -1,12 +1,15 @@
 import { DroverError, type Ms } from '@drover/protocol'
 
-/** Answers that are another one later: too slow, too early, too many requests, overloaded. */
+/** Statuses worth retrying later: request timeout, too early, too many requests and service unavailable. */
 const LATER = new Set([408, 425, 429, 503])
-/** The longest that an origin that is busy is waited for, altogether. */
+/** The maximum total time to wait for a busy server. */
 const PATIENCE: Ms = 600_000
 const FIRST_PAUSE: Ms = 5_000
 
-/** The time of a Retry-After header, seconds or a date, from `now` (ms) on; null where it says nothing. */
+/**
+ * Parses a Retry-After header, in seconds or as a date, into ms from `now`. Returns null if it is missing or
+ * invalid.
+ */
 export const readRetryAfter = (header: string | undefined, now: number): Ms | null => {
   if (header === undefined) return null
   if (/^\d{1,9}$/.test(header.trim())) return Number(header) * 1000
@@ -14,7 +17,7 @@ export const readRetryAfter = (header: string | undefined, now: number): Ms | nu
   return Number.isNaN(at) ? null : Math.max(0, at - now)
 }
 
-/** What an origin answered instead of the file; `afterMs`: when it says that one may ask again. */
+/** The download server returned an error status. `afterMs` is its Retry-After delay. */
 export class OriginAnswer extends DroverError {
   readonly status: number
   readonly afterMs: Ms | null
@@ -29,21 +32,21 @@ export class OriginAnswer extends DroverError {
   }
 }
 
-/** What an origin sends, or is, that it will send or be the next time too. */
+/** A problem with the download server or its response that a retry won't fix. */
 export class WrongOrigin extends DroverError {
   constructor(message: string) {
     super('binary.origin', message)
   }
 }
 
-/** Whether asking again would only bring the same. */
+/** Returns true if retrying the download would fail the same way. */
 export const isFinal = (error: unknown): boolean =>
   error instanceof WrongOrigin ||
   (error instanceof OriginAnswer && error.status >= 400 && error.status < 500 && !LATER.has(error.status))
 
 /**
- * How long to wait for an origin that is busy: as long as it says, else twice as long each time; null where
- * it is not busy, or that would be longer than anybody waits. `waited`: so far, in ms.
+ * Returns how long to wait for a busy server: its Retry-After, or else a doubling delay. Returns null if the
+ * server isn't busy, or if the total would exceed ten minutes. `waited` is the total so far.
  */
 export const busyPause = (error: unknown, waited: Ms): Ms | null => {
   if (!(error instanceof OriginAnswer) || !LATER.has(error.status)) return null

@@ -3,14 +3,14 @@ import { K3S } from '@drover/protocol'
 import { type AbsolutePath, absolutePath } from '../path.ts'
 import { readCertificates } from './loopback.ts'
 
-/** Where rafthttp answers the other members that look whether it is there. */
+/** The rafthttp endpoint that etcd members use to probe each other. */
 const PROBING = '/raft/probing'
 const LIMIT_MS = 1_000
 const TLS = `${K3S.data}/server/tls/etcd`
 
 /**
- * Whether another member of etcd answers at its peer URL as it answers its peers, asked with this host's own
- * certificate for them.
+ * Returns true if an etcd member responds to a raft probe at its peer URL. Authenticates with this host's
+ * peer certificate.
  */
 export const peerHears = async (peer: string, folder: string = TLS): Promise<boolean> => {
   const at = (file: string): AbsolutePath => absolutePath(`${folder}/${file}`)

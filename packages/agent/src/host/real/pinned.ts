@@ -6,7 +6,10 @@ import { tunnelTo } from '@drover/protocol/node'
 import { hostProxies } from './host-proxies.ts'
 import { WrongOrigin } from './origin-answer.ts'
 
-/** SHA-256 of a certificate's public key info in base64, as curl's `--pinnedpubkey sha256//…` has it. */
+/**
+ * Returns the base64 SHA-256 of a certificate's public key info, as used by curl's `--pinnedpubkey
+ * sha256//…`.
+ */
 export const spkiPin = (certificate: X509Certificate): string =>
   createHash('sha256')
     .update(certificate.publicKey.export({ type: 'spki', format: 'der' }))
@@ -23,14 +26,14 @@ const tunnel = async (url: URL, root: string): Promise<Socket | null> => {
 }
 
 /**
- * A TLS connection on which nothing has been said yet and whose server's public key is the pinned one,
- * through the proxy of the host under `root`, if there is one on the way.
+ * Opens a TLS connection and verifies the server's public key against the pin before any data is sent. Uses
+ * the proxy of the host under `root`, if one applies.
  */
 export const connectPinned = async (url: URL, pin: string, root = ''): Promise<TLSSocket> => {
   const through = await tunnel(url, root)
   return new Promise((resolve, reject) => {
     const host = url.hostname.replace(/^\[|\]$/g, '')
-    // The pin says more than a chain to some authority would, so the chain is not looked at.
+    // The pin is stronger than a CA chain, so the chain isn't verified.
     const socket = connect({
       ...(through === null ? { host, port: Number(url.port || 443) } : { socket: through }),
       rejectUnauthorized: false,

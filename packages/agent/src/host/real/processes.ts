@@ -10,7 +10,7 @@ const orEmpty = async (promise: Promise<string>): Promise<string> => {
   }
 }
 
-/** The kernel's name of the processes that a process sees; empty where it may not be read. */
+/** Returns a process's PID namespace ID, or '' if it can't be read. */
 const seenBy = (pid: string): Promise<string> => orEmpty(readlink(`/proc/${pid}/ns/pid`))
 
 const readProcess = async (pid: number, ours: string): Promise<HostProcess | null> => {
@@ -29,7 +29,7 @@ const readProcess = async (pid: number, ours: string): Promise<HostProcess | nul
   }
 }
 
-/** All processes that /proc shows; one that ends meanwhile is left out. */
+/** Lists all processes in /proc, skipping any that exit during the scan. */
 export const readProcesses = async (): Promise<readonly HostProcess[]> => {
   const names = (await readdir('/proc')).filter((name) => /^\d+$/.test(name))
   const ours = await seenBy('self')
@@ -37,12 +37,12 @@ export const readProcesses = async (): Promise<readonly HostProcess[]> => {
   return read.filter((one) => one !== null)
 }
 
-/** Ends a process by SIGKILL; one that has ended meanwhile is fine. */
+/** Sends SIGKILL to a process, ignoring one that has already exited. */
 export const killProcess = async (pid: number): Promise<void> => {
   try {
     process.kill(pid, 'SIGKILL')
   } catch {
-    // it has ended meanwhile
+    // The process has already exited.
   }
 }
 

@@ -7,12 +7,12 @@ import type { FilesReader, FileStat } from '../files.ts'
 import { type AbsolutePath, absolutePath, folderOf } from '../path.ts'
 import { orNull } from './errno.ts'
 
-/** Also small files are hashed, every few seconds. */
+/** Kept small because even small files are hashed every few seconds. */
 const PART = 65_536
-/** What the kernel makes when it is read (/proc, /sys) says that it has no bytes, and mostly has few. */
+/** Files in /proc and /sys report a size of zero, and are usually small. */
 const UNSIZED = 4_096
 
-// The resident agent reads by these every few seconds; node:fs/promises would stay in its memory (0.8 MB).
+// Avoids node:fs/promises, which would add 0.8 MB to the resident agent's memory.
 const close = promisify(fs.close)
 const fstat = promisify(fs.fstat)
 const lstat = promisify(fs.lstat)
@@ -50,7 +50,10 @@ const readWhole = async (path: string, maxBytes: number): Promise<Uint8Array> =>
   }
 }
 
-/** fs.readFile takes 64 kB for whatever does not say its size, and these are read a dozen at a time. */
+/**
+ * Avoids fs.readFile, which allocates 64 kB for each file of unknown size. About a dozen such files are read
+ * at a time.
+ */
 const readToEnd = async (
   file: number,
   { first, maxBytes, path }: { first: number; maxBytes: number; path: string },
@@ -71,7 +74,7 @@ const grown = (bytes: Uint8Array): Uint8Array<ArrayBuffer> => {
   return more
 }
 
-/** One buffer for the whole file: what a stream leaves behind of a large one is collected late. */
+/** Reuses one buffer, because a stream's chunks of a large file are garbage-collected late. */
 const hashOf = async (path: string): Promise<string> => {
   const hash = createHash('sha256')
   const file = await open(path, 'r')
@@ -88,7 +91,7 @@ const hashOf = async (path: string): Promise<string> => {
   }
 }
 
-/** Reads files. `root` comes before every path: empty on a real host, a folder in tests. */
+/** Creates a file reader. `root` is prefixed to every path: empty on a real host, and a folder in tests. */
 export const createFileReader = (root: string): FilesReader => {
   const at = (path: AbsolutePath): string => `${root}${path}`
   const stat = async (path: AbsolutePath): Promise<FileStat | null> => {

@@ -20,7 +20,7 @@ import { askSystemd, readLog, readUnit, reloadUnits, runTool } from './systemd.t
 import { askUploaded, uploadFrom } from './upload.ts'
 import { createFileWriter } from './write-files.ts'
 
-/** This machine itself. `signal` ends pauses and downloads. */
+/** Creates the host implementation for this machine. `signal` aborts pauses and downloads. */
 export const createRealHost = (signal: AbortSignal = new AbortController().signal): HostWriter => {
   const ask = createLoopback()
   const files = { ...createFileReader(''), ...createFileWriter('') }

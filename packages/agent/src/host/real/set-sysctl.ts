@@ -4,8 +4,8 @@ import { DroverError, type SysctlName } from '@drover/protocol'
 import { sysctlPath } from '../../core/inventory/kernel-defaults.ts'
 
 /**
- * Gives the kernel a value in place: it takes it by one write, and its files cannot be replaced. `root` comes
- * before the path.
+ * Sets a sysctl with one in-place write, because files in /proc/sys can't be replaced. `root` is prefixed to
+ * the path.
  */
 export const setSysctl = async (root: string, name: SysctlName, value: number): Promise<void> => {
   try {

@@ -6,12 +6,12 @@ import { runProgram, toolPath } from './exec.ts'
 const PROPERTIES = 'LoadState,ActiveState,SubState,UnitFileState,NRestarts,InvocationID,NeedDaemonReload'
 const LINES = '400'
 /**
- * What iptables-save prints is given back to iptables-restore, so it has to be whole: 20,000 Services and
- * more.
+ * iptables-save output is fed to iptables-restore, so it must not be truncated. This fits more than 20,000
+ * Services.
  */
 const WHOLE = 67_108_864
 
-/** Runs a tool of the fixed folders; throws DroverError step.tool where the host does not have it. */
+/** Runs a program from the fixed tool folders. Throws DroverError step.tool if it isn't installed. */
 export const runTool = async (name: string, args: readonly string[], stdin?: string): Promise<RunResult> => {
   const file = toolPath(name)
   if (file === null) throw new DroverError('step.tool', `${name} isn't installed`)
@@ -26,16 +26,16 @@ const systemctl = async (args: readonly string[]): Promise<string> => {
   throw new DroverError('step.tool', `systemctl ${args[0] ?? ''} failed`, { evidence })
 }
 
-/** Units are services unless their name says otherwise. */
+/** A unit name without a suffix refers to a service. */
 const fullName = (unit: string): string => (unit.includes('.') ? unit : `${unit}.service`)
 
-/** The state of a unit by `systemctl show`; a unit that does not exist has load `not-found`. */
+/** Reads a unit's state with `systemctl show`. A unit that doesn't exist has load `not-found`. */
 export const readUnit = async (name: string): Promise<UnitState> =>
   unitStateOf(await systemctl(['show', '-p', PROPERTIES, '--', fullName(name)]))
 
 /**
- * The state that `systemctl show` printed. Throws step.tool where it does not say how the unit stands: no
- * answer must not pass for a unit that has stopped.
+ * Parses `systemctl show` output. Throws step.tool if the state is missing, so that empty output isn't
+ * mistaken for a stopped unit.
  */
 export const unitStateOf = (text: string): UnitState => {
   const pairs = new Map(
@@ -59,18 +59,18 @@ export const unitStateOf = (text: string): UnitState => {
   }
 }
 
-/** Asks systemd to do something with a unit; start and restart return at once. */
+/** Runs a systemctl verb on a unit. Start and restart don't wait for the unit. */
 export const askSystemd = async (verb: UnitVerb, unit: string): Promise<void> => {
   const args = verb === 'start' || verb === 'restart' ? [verb, '--no-block'] : [verb]
   await systemctl([...args, '--', fullName(unit)])
 }
 
-/** Has systemd read its unit files again. */
+/** Runs `systemctl daemon-reload`. */
 export const reloadUnits = async (): Promise<void> => {
   await systemctl(['daemon-reload'])
 }
 
-/** Lines of a unit's journal after a cursor; without a cursor the last 400. */
+/** Reads up to 400 lines of a unit's journal after a cursor, or the last 400 without one. */
 export const readLog = async (unit: string, after: string): Promise<LogLines> => {
   const from = after === '' ? [] : [`--after-cursor=${after}`]
   const ran = await runTool('journalctl', [

@@ -70,13 +70,13 @@ const upload = (
 const whole = (): Buffer =>
   readFileSync(join(held.coordinator.context.home.snapshots, 'home', `${SNAPSHOT.name}.copy`))
 
-/** Resolves when the coordinator has at least half of what was passed on. */
+/** Resolves when the coordinator has received at least half of the forwarded bytes. */
 const arrived = (passed: number): Promise<void> =>
   expect
     .poll(async () => (await askUploaded(target(), signal)).bytes, { timeout: 20_000 })
     .toBeGreaterThanOrEqual(passed / 2)
 
-/** Passes bytes on and cuts each connection after so many of them, as often as it is told. */
+/** Starts a TCP proxy that drops a connection after `after` bytes, up to `times` times. */
 const cutting = (after: number, times: number): Promise<string> => {
   let left = times
   const to = Number(new URL(held.url).port)

@@ -15,10 +15,10 @@ import { type CopySealer, freeBytes } from '@drover/protocol/node'
 import type { Upload, UploadTarget } from '../net.ts'
 import { connectPinned } from './pinned.ts'
 
-/** Cuts without a byte of progress between them that are got over. */
+/** The number of consecutive attempts allowed without any progress. */
 const TRIES = 3
 const SILENCE_MS = 60_000
-/** The coordinator opens the whole copy before it answers. */
+/** The coordinator decrypts and verifies the entire backup before it responds. */
 const JUDGING_MS = 900_000
 const LARGEST_ANSWER = 65_536
 
@@ -31,7 +31,7 @@ type Asked = {
   readonly signal: AbortSignal
 }
 
-/** A request over a connection whose key is the pinned one; an upload goes nowhere else. */
+/** Opens a request over a pinned TLS connection. Uploads never go to an unpinned server. */
 const begin = async (target: UploadTarget, { method, headers, signal }: Asked): Promise<ClientRequest> => {
   const url = new URL(target.url)
   if (url.protocol !== 'https:' || target.pin === null)
@@ -54,7 +54,7 @@ const begin = async (target: UploadTarget, { method, headers, signal }: Asked): 
   })
 }
 
-/** What the coordinator answers: how the copy stands, else the error that it names. */
+/** Reads the backup's upload status from the coordinator's response, or throws the error in it. */
 const readAnswer = async (target: UploadTarget, answer: IncomingMessage): Promise<CopyStanding> => {
   const chunks: Uint8Array[] = []
   let size = 0
@@ -79,7 +79,7 @@ const parsed = (text: string): unknown => {
   }
 }
 
-/** The answer to a request; faults of the connection are copy.unreached. */
+/** Waits for the response to a request. Connection errors become copy.unreached. */
 const answerOf = (target: UploadTarget, sent: ClientRequest): Promise<CopyStanding> =>
   new Promise((resolve, reject) => {
     const fail = (error: Error): void =>
@@ -89,14 +89,14 @@ const answerOf = (target: UploadTarget, sent: ClientRequest): Promise<CopyStandi
     sent.on('response', (answer) => void readAnswer(target, answer).then(resolve, fail))
   })
 
-/** How much of a copy the coordinator has. */
+/** Queries how much of a backup the coordinator has received. */
 export const askUploaded = async (target: UploadTarget, signal: AbortSignal): Promise<CopyStanding> => {
   const sent = await begin(target, { method: 'GET', headers: {}, signal })
   sent.end()
   return answerOf(target, sent)
 }
 
-/** The bytes of the sealed copy from a place on, frame by frame. */
+/** Yields the encrypted backup from an offset, frame by frame. */
 async function* sealedFrom(
   file: FileHandle,
   { head, layout, seal }: CopySealer,
@@ -129,8 +129,8 @@ type Stretch = {
 }
 
 /**
- * Sends all from a place on; what is written waits for the connection, so that no more than a frame or two
- * are in memory.
+ * Sends the backup from an offset to its end. Writes respect backpressure, so only a frame or two are in
+ * memory.
  */
 const send = async (upload: Upload, { file, place, signal, onSent }: Stretch): Promise<CopyStanding> => {
   const { total } = upload.sealer.layout
@@ -160,7 +160,7 @@ const send = async (upload: Upload, { file, place, signal, onSent }: Stretch): P
   }
 }
 
-/** Resolves when the connection has taken the bytes, or is over. */
+/** Resolves when the bytes are written or the request has ended. */
 const written = (sent: ClientRequest, bytes: Uint8Array, over: AbortSignal): Promise<void> =>
   new Promise((resolve) => {
     const done = (): void => {
@@ -172,16 +172,16 @@ const written = (sent: ClientRequest, bytes: Uint8Array, over: AbortSignal): Pro
   })
 
 /**
- * Whether what went wrong may be over at the next try: a cut connection, or a place that the coordinator did
- * not have yet.
+ * Returns true for errors that a retry may fix: a dropped connection, or an offset that the coordinator
+ * hadn't reached yet.
  */
 const isPassing = (error: unknown): boolean =>
   error instanceof DroverError &&
   (error.code === 'copy.unreached' || error.code === 'copy.cut' || error.code === 'copy.range')
 
 /**
- * Brings a file below `root` to the coordinator; after a cut it goes on from what has come, as long as each
- * try brings something.
+ * Uploads a file under `root` to the coordinator. After a dropped connection it resumes from the received
+ * offset, as long as attempts keep making progress.
  */
 export const uploadFrom = async (
   root: string,

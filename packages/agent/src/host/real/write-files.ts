@@ -18,7 +18,7 @@ import type { FilesReader, FilesWriter } from '../files.ts'
 import { type AbsolutePath, folderOf } from '../path.ts'
 import { errnoOf, orNull } from './errno.ts'
 
-/** Makes what happened in a folder durable. */
+/** Fsyncs a folder, so that changes to its entries are durable. */
 export const syncFolder = async (path: string): Promise<void> => {
   const folder = await open(path, 'r')
   try {
@@ -30,7 +30,10 @@ export const syncFolder = async (path: string): Promise<void> => {
 
 const syncFile = syncFolder
 
-/** The name that a file has until it is whole; one name per target, so that what a crash left is overwritten. */
+/**
+ * Returns the temporary path used while writing a file. Each target has one fixed name, so a crash's leftover
+ * gets overwritten.
+ */
 export const temporary = (path: string): string => {
   const cut = path.lastIndexOf('/')
   return `${path.slice(0, cut)}/.${path.slice(cut + 1)}.drover-tmp`
@@ -51,8 +54,8 @@ const writeWhole = async (path: string, content: string | Uint8Array, mode: numb
 }
 
 /**
- * Runs a change that goes through the temporary name of a path; where it fails (a full disk), nothing is left
- * under that name.
+ * Runs a write that uses a path's temporary name, and deletes the temporary file on failure (such as a full
+ * disk).
  */
 const tidied = async (path: string, change: () => Promise<void>): Promise<void> => {
   try {
@@ -72,7 +75,10 @@ const copyWhole = async (from: string, to: string): Promise<void> => {
   await syncFile(to)
 }
 
-/** By reading and writing: copyFile brings the owner along, who could hold the file open for good. */
+/**
+ * Copies by reading and writing, because copyFile preserves the owner, who could then keep the new file open
+ * indefinitely.
+ */
 const copyBytes = async (from: string, to: string): Promise<void> => {
   const file = await open(to, 'wx', 0o600)
   try {
@@ -94,8 +100,8 @@ const linkOrCopy = async (from: string, to: string): Promise<void> => {
 }
 
 /**
- * Removes all below a path that is on the same device; a folder that holds a foreign mount stays and is an
- * error.
+ * Removes a path recursively within one device. Throws at a mount of another file system, leaving its parent
+ * folders in place.
  */
 const removeBelow = async (path: string, device: number): Promise<void> => {
   const stats = await orNull(lstat(path))
@@ -106,7 +112,7 @@ const removeBelow = async (path: string, device: number): Promise<void> => {
   await rmdir(path)
 }
 
-/** With what the kernel says of a /usr that is read-only. */
+/** Includes EROFS, which the kernel returns for a read-only /usr. */
 const NOT_EMPTY: ReadonlySet<string> = new Set(['ENOTEMPTY', 'EEXIST', 'EBUSY', 'ENOTDIR', 'ENOENT', 'EROFS'])
 
 const removeIfEmpty = async (path: string): Promise<boolean> => {
@@ -119,7 +125,7 @@ const removeIfEmpty = async (path: string): Promise<boolean> => {
   }
 }
 
-/** Changes files; `root` as in the reader. */
+/** Creates a file writer. `root` is prefixed to every path: empty on a real host, and a folder in tests. */
 export const createFileWriter = (root: string): Omit<FilesWriter, keyof FilesReader> => {
   const at = (path: AbsolutePath): string => `${root}${path}`
   const makeFolder = async (path: AbsolutePath, mode: number): Promise<void> => {
@@ -141,7 +147,7 @@ export const createFileWriter = (root: string): Omit<FilesWriter, keyof FilesRea
         await orNull(unlink(name))
         await make(name)
         await rename(name, at(path))
-        await orNull(unlink(name)) // rename between two names of one file does nothing and leaves both
+        await orNull(unlink(name)) // Renaming one hard link over another to the same file does nothing and leaves both.
       }),
     )
   return {
@@ -149,7 +155,7 @@ export const createFileWriter = (root: string): Omit<FilesWriter, keyof FilesRea
     write: (path, content, mode) =>
       changed(path, () => tidied(at(path), () => writeWhole(at(path), content, mode))),
     remove: async (path) => {
-      await orNull(unlink(temporary(at(path)))) // what a crash left on the way to this file goes with it
+      await orNull(unlink(temporary(at(path)))) // Also remove a temporary file left by a crash.
       if ((await orNull(lstat(at(path)))) === null) return
       await changed(path, () => orNull(unlink(at(path))))
     },

@@ -7,8 +7,8 @@ import { inTime } from '../in-time.ts'
 import { MIB } from '../../core/space.ts'
 
 /**
- * CPU, memory, disks, BIOS, system and OS. What cannot be found out in time is empty; of processors and
- * memory the kernel tells at once.
+ * Collects CPU, memory, disk, BIOS, system and OS details. Values that time out are left empty, except the
+ * CPU count and memory size, which fall back to the kernel's.
  */
 export const collectHardware = async (): Promise<HardwareSection> => {
   const [machine, processor, memory, disks] = await Promise.all([

@@ -7,11 +7,11 @@ import { parseVpnPorts } from '../../core/parse/vpn-ports.ts'
 import { absolutePath } from '../../host/path.ts'
 import type { CollectorTools } from '../collector.ts'
 
-/** Addresses far outside: asking the kernel for the way there sends no packet. */
+/** External addresses for `ip route get`, which sends no packets. */
 const OUTSIDE = { 4: '1.1.1.1', 6: '2606:4700:4700::1111' } as const
 
 /**
- * NICs, addresses, routes and the default route, from `ip -j` and /sys/class/net. Throws where iproute2
+ * Collects NICs, addresses, routes and the default route from `ip -j` and /sys/class/net. Throws if iproute2
  * fails.
  */
 export const collectNetwork = async (tools: CollectorTools): Promise<NetworkSection> => {

@@ -15,17 +15,17 @@ import { readText } from '../read-text.ts'
 import { socketOwners } from '../socket-owners.ts'
 import { readTraits } from '../traits/index.ts'
 
-/** Its binary is hashed, by a process that comes after all others: on a busy host that takes a while. */
+/** Reading an existing k3s hashes its binary in a low-priority process, which is slow on a busy host. */
 const EXISTING_MS = 20_000
 
 const MARKS = [DROVER.installed, DROVER.claim]
 
-/** Control groups, modules, ports, foreign k3s, sysctls and the data disk. */
+/** Collects cgroups, kernel modules, ports, any unmanaged k3s, sysctls and the data disk. */
 export const collectState = async (tools: CollectorTools): Promise<HostStateSection> => {
   const marksBefore = await existing(MARKS)
   const traces = await existing(K3S_TRACES)
-  // A step may be at work: it marks before it installs and unmarks after it removes, so either look at the
-  // marks counts.
+  // A step may be running. It writes markers before installing and deletes them after uninstalling, so a
+  // marker in either check counts.
   const marked = marksBefore.size > 0 || (await existing(MARKS)).size > 0
   const foreign = foreignK3s(traces, marked)
   const found = foreign.length === 0 ? null : await inTime(() => readExisting(tools), EXISTING_MS)
@@ -79,8 +79,8 @@ const readPorts = (tools: CollectorTools, marked: boolean): Promise<readonly str
 const FLANNEL = '/sys/class/net/flannel.1'
 
 /**
- * After a stop the containers and flannel's link stay, so a unit that was ever started counts as running;
- * systemd forgets that of one which is stopped and disabled, but not the link, which holds its UDP port in
+ * Containers and flannel's interface outlive a stop, so a unit that was ever started counts as running.
+ * systemd forgets a stopped and disabled unit, so also check the interface, which keeps its UDP port bound in
  * the kernel.
  */
 const ourK3sRuns = async (tools: CollectorTools): Promise<boolean> => {

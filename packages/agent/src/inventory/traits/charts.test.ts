@@ -6,7 +6,7 @@ const NOW = Date.parse('2026-12-20T03:00:00Z')
 const toolsOf = (answer: object | null): CollectorTools =>
   ({ now: () => NOW, host: { kube: { look: async () => answer } } }) as unknown as CollectorTools
 
-/** A job as a server shows it, begun so many minutes ago. */
+/** Returns a Job object that started the given number of minutes ago. */
 const job = (name: string, minutes: number, status: object = {}): object => ({
   metadata: { name, namespace: 'kube-system' },
   status: { startTime: new Date(NOW - minutes * 60_000).toISOString().replace('.000', ''), ...status },

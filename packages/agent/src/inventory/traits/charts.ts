@@ -2,9 +2,9 @@ import * as z from 'zod'
 import { jsonAs } from '../../core/parse/json-as.ts'
 import type { CollectorTools } from '../collector.ts'
 
-/** The jobs by which k3s installs charts, its own among them. */
+/** The jobs that k3s uses to install Helm charts, including its bundled ones. */
 const JOBS = '/apis/batch/v1/namespaces/kube-system/jobs?labelSelector=helmcharts.helm.cattle.io/chart'
-/** Their pods are started again a thousand times before such a job counts as failed, so time tells (ms). */
+/** A Helm job retries a thousand times before it fails, so elapsed time is used to detect a stuck one. */
 const LONG = 600_000
 const PREFIX = 'helm-install-'
 
@@ -19,7 +19,9 @@ const JobsSchema = z.object({
   ),
 })
 
-/** Charts that k3s tries to install or upgrade in vain, by what a server says; null where none answers. */
+/**
+ * Lists the Helm charts that k3s keeps failing to install or upgrade. Returns null if no API server responds.
+ */
 export const readStuckCharts = async ({ host, now }: CollectorTools): Promise<string[] | null> => {
   const answer = await host.kube.look({ who: 'admin', port: 6443 }, JOBS)
   const jobs = answer?.status === 200 ? jsonAs(JobsSchema, answer.body) : null

@@ -4,8 +4,8 @@ import type { CollectorTools } from '../collector.ts'
 const FIELDS = ['sys_vendor', 'product_name', 'chassis_asset_tag']
 
 /**
- * Clouds that deliver packets by their own list of addresses, whatever ARP says, by what their firmware has
- * in those fields. Only its tag tells Azure from a Hyper-V in an office.
+ * DMI values of clouds that route by their own address tables and ignore ARP. Only the asset tag
+ * distinguishes Azure from on-premises Hyper-V.
  */
 const CLOUDS: Readonly<Record<string, readonly string[]>> = {
   'Amazon EC2': ['Amazon EC2'],
@@ -16,7 +16,7 @@ const CLOUDS: Readonly<Record<string, readonly string[]>> = {
   'Alibaba Cloud': ['Alibaba Cloud ECS'],
 }
 
-/** Which of them the host is in; null: none. */
+/** Returns the host's cloud provider if it is one that ignores ARP, and null otherwise. */
 export const readCloud = async ({ host }: CollectorTools): Promise<string | null> => {
   const said = await Promise.all(
     FIELDS.map(async (field) => (await host.files.text(absolutePath(`/sys/class/dmi/id/${field}`)))?.trim()),

@@ -4,7 +4,7 @@ import type { CollectorTools } from '../collector.ts'
 
 type Host = CollectorTools['host']
 
-/** DHCP servers by the names that their units have, and their settings: files, or folders of them. */
+/** The unit names and config paths (files or folders) of known DHCP servers. */
 const SERVERS = [
   {
     units: ['dnsmasq', 'pihole-FTL'],
@@ -22,7 +22,7 @@ const rangesAt = async ({ files }: Host, place: string): Promise<readonly string
   return texts.flatMap((text) => dhcpRangesIn(text ?? ''))
 }
 
-/** What DHCP servers give out that run on this host; null where none does. */
+/** Returns the address ranges of DHCP servers running on this host, or null if there are none. */
 export const readDhcpRanges = async ({ host }: CollectorTools): Promise<string[] | null> => {
   const found: string[] = []
   for (const { units, at } of SERVERS) {

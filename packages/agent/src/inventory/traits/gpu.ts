@@ -18,12 +18,15 @@ export const readGpus = async (): Promise<NonNullable<HostTraits['gpus']>> => {
   return gpuVendors(devices, (await readText('/sys/firmware/devicetree/base/compatible', 1_024)) ?? '')
 }
 
-/** Where systemd has k3s look for programs. */
+/** The NVIDIA runtime's possible paths, on the PATH that systemd gives k3s. */
 const RUNTIMES = ['/usr/local/sbin', '/usr/local/bin', '/usr/sbin', '/usr/bin'].map(
   (folder) => `${folder}/nvidia-container-runtime`,
 )
 
-/** What k3s wrote for containerd when it last started names each runtime that it found. */
+/**
+ * Reads whether the NVIDIA container runtime is installed and whether k3s detected it. The containerd config
+ * from k3s's last start lists every runtime that it found.
+ */
 export const readNvidia = async (): Promise<NonNullable<HostTraits['nvidia']>> => {
   const isThere = (await existing(RUNTIMES)).size > 0
   const settings = await readText(`${K3S.data}/agent/etc/containerd/config.toml`)

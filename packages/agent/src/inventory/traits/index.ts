@@ -17,12 +17,12 @@ import { readPinnedTemplates } from './templates.ts'
 import { readVolumeTools } from './volume-tools.ts'
 import { readVolumes } from './volumes.ts'
 
-/** Finds one thing out; null or a failure: it isn't told. */
+/** Reads one host trait. The trait is omitted if this returns null or throws. */
 export type TraitReader<K extends keyof HostTraits> = (
   tools: CollectorTools,
 ) => Promise<NonNullable<HostTraits[K]> | null>
 
-/** One reader for each trait of the protocol. */
+/** A reader for each host trait in the protocol. */
 const READERS: { readonly [K in keyof HostTraits]-?: TraitReader<K> } = {
   controllers: readControllers,
   bootLine: readBootLine,
@@ -50,7 +50,7 @@ const READERS: { readonly [K in keyof HostTraits]-?: TraitReader<K> } = {
   longhornVolumes: readLonghornVolumes,
 }
 
-/** All traits that can be found out; what takes longer than a few seconds is left out. */
+/** Reads all host traits, omitting any that take longer than a few seconds. */
 export const readTraits = async (tools: CollectorTools): Promise<HostTraits> => {
   const read = await Promise.all(
     Object.entries<(tools: CollectorTools) => Promise<unknown>>(READERS).map(

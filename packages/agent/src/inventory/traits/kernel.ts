@@ -11,7 +11,10 @@ export const readControllers = async (): Promise<string[] | null> => {
   return v1 === null ? null : controllersOfV1(v1)
 }
 
-/** Where people change the kernel's command line: the first that there is; Raspberry Pi OS has had two places. */
+/**
+ * The files that configure the kernel command line, in order of preference. Raspberry Pi OS has used two
+ * locations.
+ */
 const BOOT_LINES = ['/boot/firmware/cmdline.txt', '/boot/cmdline.txt', '/etc/default/grub']
 
 export const readBootLine = async (): Promise<string | null> => [...(await existing(BOOT_LINES))][0] ?? null

@@ -6,8 +6,8 @@ import type { CollectorTools } from '../collector.ts'
 const MAX = { groups: 64, nodes: 8, names: 5 }
 
 /**
- * Longhorn's volumes, grouped by the Nodes that have their data, the least replicated first. Null on an
- * agent, and where the API doesn't answer or Longhorn has no replicas.
+ * Reads Longhorn's volumes, grouped by the Nodes that hold their data, least replicated first. Returns null
+ * on an agent node, if the API doesn't respond, or if there are no replicas.
  */
 export const readLonghornVolumes = async ({
   host,

@@ -10,7 +10,7 @@ afterAll(() => rmSync(data, { recursive: true }))
 const folder = join(data, 'server/manifests')
 const START = Date.parse('2026-12-20T03:00:00Z') / 1000
 
-/** A file that was written so many seconds after the start of k3s. */
+/** Writes a manifest dated the given number of seconds after k3s started. */
 const write = (name: string, after: number): void => {
   writeFileSync(join(folder, name), 'kind: List\n')
   utimesSync(join(folder, name), START + after, START + after)
@@ -25,7 +25,7 @@ it('names the manifests of k3s that are not as old as the others', async () => {
   write('people.yaml', 90_000)
   expect(await readEditedManifests(tools)).toEqual([])
   write('coredns.yaml', 90_000)
-  // copied from elsewhere with its time
+  // Copied from elsewhere with its timestamp preserved.
   write('traefik.yaml', -90_000)
   expect(await readEditedManifests(tools)).toEqual(['coredns.yaml', 'traefik.yaml'])
   write('traefik.yaml.skip', 0)

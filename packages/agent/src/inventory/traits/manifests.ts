@@ -2,7 +2,7 @@ import { stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { CollectorTools } from '../collector.ts'
 
-/** The manifests that k3s brings and writes anew each time it starts as a server. */
+/** The manifests that k3s bundles and rewrites each time it starts as a server. */
 const PACKAGED = [
   'ccm.yaml',
   'coredns.yaml',
@@ -19,7 +19,7 @@ const PACKAGED = [
   'traefik.yaml',
 ]
 
-/** It writes them one right after the other; a slow disk may take this long (ms). */
+/** k3s writes them in quick succession, but a slow disk may take this long. */
 const TOGETHER = 10_000
 
 const timeOf = async (path: string): Promise<number | null> =>
@@ -29,8 +29,8 @@ const timeOf = async (path: string): Promise<number | null> =>
   )
 
 /**
- * Those that somebody has changed since: most are as old as the start of k3s, whatever the clock said then.
- * One beside which a `.skip` file lies is in no use.
+ * Lists the bundled manifests that were edited since k3s wrote them. The median modification time stands in
+ * for k3s's start, so a wrong clock doesn't matter. Manifests with a `.skip` file are unused and ignored.
  */
 export const readEditedManifests = async ({ data }: CollectorTools): Promise<string[]> => {
   const folder = join(data, 'server/manifests')

@@ -8,7 +8,7 @@ import { readText } from '../read-text.ts'
 
 const mountinfo = async (): Promise<string> => (await readText('/proc/self/mountinfo')) ?? ''
 
-/** Where k3s's program, its units and its settings go. */
+/** The folders that receive k3s's binary, units and config. */
 const FOLDERS = [dirname(K3S.binary), dirname(unitFileOf('server')), '/etc/rancher']
 
 export const readReadOnly = async (): Promise<string[] | null> => {

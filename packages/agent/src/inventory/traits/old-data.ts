@@ -7,7 +7,7 @@ import { readText } from '../read-text.ts'
 
 type OldData = NonNullable<HostTraits['oldData']>
 
-/** Each release of k3s unpacks itself into a folder of its own, and none is ever deleted. */
+/** Each k3s release unpacks into its own folder, and k3s never deletes them. */
 const RELEASE = /^[0-9a-f]{64}$/
 const MOST = 8
 
@@ -15,7 +15,7 @@ const namesIn = (folder: string): Promise<string[]> => readdir(folder).catch(() 
 
 const sizeOf = async (path: string): Promise<number> => (await stat(path).catch(() => null))?.size ?? 0
 
-/** Bytes of all files in a folder; they may go while they are counted. */
+/** Returns the total size of the files in a folder, tolerating files that disappear meanwhile. */
 const bytesIn = async (folder: string): Promise<number> => {
   const entries = await readdir(folder, { recursive: true, withFileTypes: true }).catch(() => [])
   const files = entries.filter((entry) => entry.isFile())
@@ -23,20 +23,23 @@ const bytesIn = async (folder: string): Promise<number> => {
   return sizes.reduce((sum, size) => sum + size, 0)
 }
 
-/** MB of the folders that are called so, without those that are no longer there. */
+/** Returns the total size in MB of the subfolders whose name matches. */
 const mbOf = async (folder: string, name: RegExp): Promise<number> => {
   const found = (await namesIn(folder)).filter((one) => name.test(one))
   const sizes = await Promise.all(found.map((one) => bytesIn(join(folder, one))))
   return Math.floor(sizes.reduce((sum, size) => sum + size, 0) / MIB)
 }
 
-/** What programs run from: containers keep the shim of the k3s that started them. */
+/**
+ * Lists the executables of running processes. Containers keep using the shim of the k3s release that started
+ * them.
+ */
 const readRunning = async (): Promise<readonly string[]> => {
   const pids = (await readdir('/proc')).filter((name) => /^\d+$/.test(name))
   return Promise.all(pids.map((pid) => readlink(`/proc/${pid}/exe`).catch(() => '')))
 }
 
-/** Releases that k3s can do without: neither the one that runs nor the one before, and in no use. */
+/** Finds unpacked k3s releases that can be deleted: not current, not previous and not in use. */
 const readReleases = async (data: string): Promise<OldData['releases']> => {
   const folder = join(data, 'data')
   const links = await Promise.all(
@@ -55,7 +58,9 @@ const readReleases = async (data: string): Promise<OldData['releases']> => {
   return { mb: Math.floor(sizes.reduce((sum, size) => sum + size, 0) / MIB), folders: named }
 }
 
-/** What k3s keeps on its disk beside what it works with. */
+/**
+ * Measures the disk space that k3s uses for old releases, old etcd data, old certificates and image blobs.
+ */
 export const readOldData = async ({ data }: CollectorTools): Promise<OldData> => ({
   releases: await readReleases(data),
   etcdMb: await mbOf(join(data, 'server/db'), /^etcd-old-\d+$/),

@@ -7,7 +7,7 @@ import { readRunIn } from './run-folder.ts'
 const run = mkdtempSync(join(tmpdir(), 'drover-run-'))
 afterAll(() => rmSync(run, { recursive: true }))
 
-/** A container of a pod, whose log has so many MB. */
+/** Adds a pod's container with a runc log of the given size. */
 const addContainer = (pod: string, mb: number): void => {
   const folder = join(run, 'k3s/containerd/io.containerd.runtime.v2.task/k8s.io', pod)
   mkdirSync(folder, { recursive: true })

@@ -9,7 +9,7 @@ import { readText } from '../read-text.ts'
 type RunFolder = NonNullable<HostTraits['run']>
 
 const TMPFS = 0x01_02_19_94
-/** Where containerd keeps a folder for each container that runs. */
+/** containerd keeps a folder here for each running container. */
 const CONTAINERS = 'k3s/containerd/io.containerd.runtime.v2.task/k8s.io'
 
 const SpecSchema = z.object({
@@ -26,7 +26,10 @@ const podOf = async (folder: string): Promise<string | null> => {
   return `${annotations['io.kubernetes.cri.sandbox-namespace']}/${annotations['io.kubernetes.cri.sandbox-name']}`
 }
 
-/** The largest log that runc writes of a container; each command that fails in it, as probes do, adds to it. */
+/**
+ * Finds the largest runc log of any container. Each failed command in a container, such as a probe, adds to
+ * it.
+ */
 const readLargest = async (run: string): Promise<RunFolder['log'] | null> => {
   const containers = join(run, CONTAINERS)
   const ids = await readdir(containers).catch(() => [])
@@ -42,7 +45,7 @@ const readLargest = async (run: string): Promise<RunFolder['log'] | null> => {
   return pod === null ? null : { pod: pod.slice(0, 320), mb: largest.mb }
 }
 
-/** What is free in a folder that is a file system of its own, and what pods have in it. */
+/** Reads the free space of a /run file system and the largest pod log in it. */
 export const readRunIn = async (run: string): Promise<RunFolder> => {
   const { bsize, blocks, bavail, files, ffree } = await statfs(run)
   const log = await readLargest(run)
@@ -55,6 +58,9 @@ export const readRunIn = async (run: string): Promise<RunFolder> => {
   }
 }
 
-/** `/run` is a small part of the memory: full, it lets no container start. Null where it is part of a disk. */
+/**
+ * Reads the usage of `/run`, a small tmpfs that stops containers from starting when it is full. Returns null
+ * if it isn't a tmpfs.
+ */
 export const readRun = async (): Promise<RunFolder | null> =>
   (await statfs('/run')).type === TMPFS ? readRunIn('/run') : null

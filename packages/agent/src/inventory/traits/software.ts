@@ -5,7 +5,9 @@ import type { CollectorTools } from '../collector.ts'
 import { existing } from '../existing.ts'
 import { readText } from '../read-text.ts'
 
-/** The policy as its package leaves it, and as it lies in the store of each kind of distribution. */
+/**
+ * The locations of k3s's SELinux policy: the packaged file, and the module store of each distribution family.
+ */
 const POLICY = [
   '/usr/share/selinux/packages/k3s.pp',
   ...['/var/lib/selinux', '/etc/selinux'].flatMap((store) =>
@@ -33,7 +35,7 @@ export const readHostname = async (): Promise<NonNullable<HostTraits['hostname']
   return { name: name.slice(0, 253), resolves }
 }
 
-/** What each other Kubernetes keeps where it is installed. */
+/** Paths that indicate another Kubernetes distribution. */
 const TRACES = [
   '/etc/kubernetes/kubelet.conf',
   '/var/lib/rancher/rke2/agent',

@@ -3,10 +3,13 @@ import type { CollectorTools } from '../collector.ts'
 import { readText } from '../read-text.ts'
 
 const NAMES = ['config.toml.tmpl', 'config-v3.toml.tmpl']
-/** Each release of k3s unpacks itself into a folder of its own. */
+/** Each k3s release unpacks into its own folder. */
 const OF_ONE_RELEASE = /\/data\/[0-9a-f]{64}\//
 
-/** Templates that are copies of what k3s once wrote: after an upgrade the folders in them are those before. */
+/**
+ * Lists containerd config templates that hard-code one k3s release's folder, because they were copied from
+ * generated config. After an upgrade they point at the old release.
+ */
 export const readPinnedTemplates = async ({ data }: CollectorTools): Promise<string[]> => {
   const paths = NAMES.map((name) => join(data, 'agent/etc/containerd', name))
   const texts = await Promise.all(paths.map((path) => readText(path)))

@@ -6,7 +6,7 @@ import { existing } from '../existing.ts'
 
 const MOUNTS_NFS = ['/sbin/mount.nfs', '/usr/sbin/mount.nfs']
 
-/** What Longhorn uses of a host, and what disturbs it there. */
+/** Checks the host services and disk space that Longhorn needs, and multipathd, which interferes with it. */
 export const readVolumeTools = async ({
   host,
 }: CollectorTools): Promise<NonNullable<HostTraits['volumeTools']>> => {

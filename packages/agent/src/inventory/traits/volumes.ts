@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import type { HostTraits } from '@drover/protocol'
 import type { CollectorTools } from '../collector.ts'
 
-/** What the local-path provisioner of k3s calls the folder of a volume: by its uid, namespace and claim. */
+/** k3s's local-path provisioner names a volume's folder after its UID, namespace and claim. */
 const OF_CLAIM = /^pvc-[0-9a-f-]{36}_([^_]+)_(.+)$/
 const MOST = 32
 
@@ -15,8 +15,8 @@ const nameOf = (folder: string): string => {
 }
 
 /**
- * Volumes with data that goes with the k3s of the host. What people named otherwise, by a path pattern of
- * their own, counts too; an empty folder holds nothing to lose.
+ * Lists the local-path volumes whose data would be lost with this host's k3s. Folders named by a custom path
+ * pattern count too, but empty folders don't.
  */
 export const readVolumes = async ({ data }: CollectorTools): Promise<NonNullable<HostTraits['volumes']>> => {
   const storage = join(data, 'storage')

@@ -4,9 +4,12 @@ import type { Flag } from './flags.ts'
 /** One top-level key of a k3s config file. */
 export type ConfigEntry = {
   readonly key: string
-  /** Written `key+`: it adds to the values of earlier files. */
+  /** True for `key+`, which appends to the values from earlier files. */
   readonly appends: boolean
-  /** Null for YAML beyond scalars and lists of them, such as anchors and block scalars. */
+  /**
+   * Null for unsupported YAML, meaning anything but scalars and lists of scalars (such as anchors and block
+   * scalars).
+   */
   readonly values: readonly string[] | null
   /** The key's line and those up to the next key. */
   readonly lines: readonly string[]
@@ -72,7 +75,7 @@ export const parseConfigFile = (text: string): readonly ConfigEntry[] => {
   })
 }
 
-/** The flags that config files give, and the keys whose values couldn't be read. */
+/** The flags set by config files, and the keys whose values couldn't be parsed. */
 export type FileFlags = { readonly flags: readonly Flag[]; readonly unreadable: readonly string[] }
 
 /** Merges config files in the order in which k3s reads them: a later key replaces, and `key+` appends. */

@@ -9,11 +9,11 @@ import { type Flag, isComponentArg, settingsOf } from './flags.ts'
  * node name that has the ID already, and gave dual-stack servers one address.
  */
 
-/** What is wrong in 60-adopted.yaml. */
+/** The errors that Drover 0.1.0 left in 60-adopted.yaml. */
 export type Damage = {
-  /** The right values of damaged keys; none for a key that has to go. */
+  /** The correct values for damaged keys. An empty list means that the key must be removed. */
   readonly fixes: Readonly<Record<string, readonly string[]>>
-  /** Damaged keys whose right values aren't in the original files. */
+  /** Damaged keys whose correct values can't be recovered from the original files. */
   readonly manual: readonly string[]
 }
 
@@ -31,13 +31,15 @@ const lacksSecondAddress = (entries: readonly ConfigEntry[]): boolean =>
   !has(entries, 'node-ip') &&
   entries.some(({ key, values }) => key === 'cluster-cidr' && values?.length === 2)
 
-/** True where {@link findDamage} needs the original flags to judge the file. */
+/** Returns true if {@link findAdoptedConfigDamage} needs the original flags to check the file. */
 export const isSuspect = (adopted: string): boolean =>
   parseConfigFile(adopted).some((entry) => isTorn(entry) || !FLAG_KINDS.has(entry.key))
 
 const argName = (arg: string): string => arg.replace(/^-+/, '').replace(/=.*/s, '')
 
-/** Each `true` stands for an original argument with dashes. Entries that were edited since stay. */
+/**
+ * Each `true` replaced an original argument that began with dashes. Entries edited since adoption are kept.
+ */
 const restoredArgs = (values: readonly string[], original: readonly string[]): readonly string[] => {
   const intact = values.filter((value) => value !== 'true')
   const torn = original.filter((arg) => arg.startsWith('-')).map((arg) => arg.replace(/^--?/, ''))
@@ -48,7 +50,10 @@ const restoredArgs = (values: readonly string[], original: readonly string[]): r
   return torn.length === 0 ? [] : [...torn.filter((arg) => !names.has(argName(arg))), ...intact]
 }
 
-/** A stray key may also be a flag of k3s, such as `bind-address`: it gets its original value, or goes. */
+/**
+ * A stray key may also be a real k3s flag, such as `bind-address`. It is reset to its original value, or
+ * removed if it had none.
+ */
 const strayFixes = (entries: readonly ConfigEntry[], original: readonly Flag[]): Damage['fixes'] => {
   const dashed = original.filter(([name, value]) => isComponentArg(name) && value.startsWith('-'))
   const settings = settingsOf(original)
@@ -88,7 +93,7 @@ export const findDamage = (adopted: string, original: readonly Flag[]): Damage =
   }
 }
 
-/** The text of 60-adopted.yaml with the fixes. Other keys and comments stay as they are. */
+/** Applies fixes to the text of 60-adopted.yaml, preserving other keys and comments. */
 export const applyFixes = (adopted: string, fixes: Damage['fixes']): string => {
   const entries = parseConfigFile(adopted)
   const all = adopted.split('\n')

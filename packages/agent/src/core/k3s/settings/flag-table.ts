@@ -34,7 +34,7 @@ export const FLAG_KINDS: ReadonlyMap<string, FlagKind> = new Map(
   ),
 )
 
-/** One-letter aliases. */
+/** The one-letter aliases of k3s flags. */
 export const FLAG_ALIASES: ReadonlyMap<string, string> = new Map([
   ['c', 'config'],
   ['d', 'data-dir'],
@@ -45,7 +45,7 @@ export const FLAG_ALIASES: ReadonlyMap<string, string> = new Map([
   ['t', 'token'],
 ])
 
-/** Lists whose entries may each hold several values, separated by commas. */
+/** List flags whose entries may hold several comma-separated values. */
 export const COMMA_LISTS: ReadonlySet<string> = new Set([
   'cluster-cidr',
   'cluster-dns',
@@ -103,7 +103,10 @@ export const FLAG_VARIABLES: ReadonlyMap<string, string> = new Map(
   }),
 )
 
-/** The variables above that `k3s agent` reads. It has no flag for the others, and exits on unknown keys. */
+/**
+ * The flags that `k3s agent` accepts from environment variables. It lacks the others, and exits on unknown
+ * keys.
+ */
 export const AGENT_VARIABLE_FLAGS: ReadonlySet<string> = new Set([
   'config',
   'data-dir',

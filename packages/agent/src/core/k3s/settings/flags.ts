@@ -8,13 +8,12 @@ import {
   SECRET_FLAGS,
 } from './flag-table.ts'
 
-/** One use of a flag, by its long name. */
+/** One occurrence of a k3s flag, by its long name. */
 export type Flag = readonly [name: string, value: string]
 
-/** Settings by flag name. Only lists have more than one value. */
+/** k3s settings by flag name. Only list flags have more than one value. */
 export type Settings = Record<string, string[]>
 
-/** Environment variables by name. */
 export type Environment = Readonly<Record<string, string>>
 
 const FLAG = /^--?([A-Za-z][^=]*)(?:=(.*))?$/s
@@ -30,7 +29,7 @@ export const isComponentArg = (name: string): boolean => name.endsWith('-arg')
 type Value = readonly [value: string, used: number]
 type ValueReader = (name: string, next: string | undefined, afterNext: string | undefined) => Value
 
-/** A flag of a newer k3s counts as a switch unless a value follows it. */
+/** An unknown flag from a newer k3s is treated as a switch unless a value follows it. */
 const commandValue: ValueReader = (name, next) => {
   const kind = isComponentArg(name) ? 'list' : FLAG_KINDS.get(name)
   const isSwitch = kind === undefined ? next === undefined || FLAG.test(next) : kind === 'switch'
@@ -38,8 +37,8 @@ const commandValue: ValueReader = (name, next) => {
 }
 
 /**
- * The annotation has every `--name=value` cut in two. That includes a switch with a value, and a value that
- * looks like a flag itself: `--kubelet-arg --max-pods=77` is three words there.
+ * The node-args annotation splits every `--name=value` in two, including switches and values that look like
+ * flags. For example, `--kubelet-arg --max-pods=77` appears as three words.
  */
 const annotatedValue: ValueReader = (name, next, afterNext) => {
   if (next === undefined) return commandValue(name, next, afterNext)
@@ -49,7 +48,10 @@ const annotatedValue: ValueReader = (name, next, afterNext) => {
   return wasCut ? [`${value}=${afterNext}`, 2] : [value, used]
 }
 
-/** The flags of a command, and the words that k3s ignores: everything from the first word that is no flag. */
+/**
+ * The flags of a k3s command, and the arguments that k3s ignores: everything from the first non-flag argument
+ * on.
+ */
 export type ParsedCommand = { readonly flags: readonly Flag[]; readonly ignored: readonly string[] }
 
 const parseWith = (words: readonly string[], readValue: ValueReader): ParsedCommand => {
@@ -77,11 +79,11 @@ export const parseCommand = (words: readonly string[]): ParsedCommand => parseWi
 export const parseAnnotatedArgs = (words: readonly string[]): readonly Flag[] =>
   parseWith(words, annotatedValue).flags
 
-/** Arguments as the annotation shows them, but for masking. */
+/** Splits arguments the way the `k3s.io/node-args` annotation does, without masking secrets. */
 export const asAnnotated = (words: readonly string[]): readonly string[] =>
   words.flatMap((word) => /^(--[^=]*)=(.*)$/s.exec(word)?.slice(1) ?? [word])
 
-/** The flags with those that only the environment sets. */
+/** Adds the flags that are set only through environment variables. */
 export const withEnvironment = (flags: readonly Flag[], env: Environment, role: Role): readonly Flag[] => {
   const given = new Set(flags.map(([name]) => name))
   const more = Object.entries(env).flatMap(([variable, value]): readonly Flag[] => {
@@ -101,9 +103,9 @@ const normalValues = ([name, value]: Flag): readonly string[] => {
 }
 
 /**
- * What the flags amount to, in one spelling: the last value wins unless the flag is a list, switches are
- * `true` or `false`, component arguments have no leading dashes, and secrets are masked. Empty values and
- * names that can't be a flag are left out.
+ * Normalizes k3s flags into effective settings. The last value wins except in lists, switches become `true`
+ * or `false`, component arguments lose their leading dashes, and secrets are masked. Empty values and invalid
+ * names are dropped.
  */
 export const settingsOf = (flags: readonly Flag[]): Settings => {
   const settings = new Map<string, string[]>()

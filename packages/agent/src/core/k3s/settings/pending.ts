@@ -2,8 +2,8 @@ import type { FileFlags } from './config-file.ts'
 import { type Settings, settingsOf } from './flags.ts'
 
 /**
- * Settings that the files give another value than k3s runs with: edited since its start, unknown to it, or
- * behind a stray word of the command (`ignored`).
+ * Returns the configured settings that the running k3s doesn't use: those edited since it started, unknown to
+ * it, or after a stray argument (`ignored`).
  */
 export const pendingSettings = (
   running: Settings,

@@ -4,7 +4,9 @@ import { renderUnit } from '../unit.ts'
 import { FLAG_VARIABLES } from './flag-table.ts'
 import { type FileSource, type PlacedDirective, readService, type Service } from './startup.ts'
 
-/** The service as it will be with Drover's unit. Drop-ins and `/etc/default` stay as they are. */
+/**
+ * Returns the k3s service as it would be with Drover's unit file. Drop-ins and `/etc/default` are unchanged.
+ */
 export const readAdoptedService = (files: FileSource, role: Role): Promise<Service> => {
   const unit = unitFileOf(role)
   const text = async (path: string): Promise<string> => {
@@ -14,7 +16,10 @@ export const readAdoptedService = (files: FileSource, role: Role): Promise<Servi
   return readService({ ...files, text }, role)
 }
 
-/** What in a service with Drover's unit wins over Drover's config file, or hides it: name to file. */
+/**
+ * Returns the service settings that would override or hide Drover's config file, each mapped to the file that
+ * sets it.
+ */
 export const serviceOverrides = ({ role, command, env, envFiles }: Service): Record<string, string> => {
   const isPlain = command.file === unitFileOf(role) || command.words.join(' ') === `${K3S.binary} ${role}`
   const isHidden = ![undefined, '', K3S.configFile].includes(env['K3S_CONFIG_FILE'])
@@ -39,8 +44,8 @@ const lostDirectives = (now: Service, next: Service): readonly string[] => {
 }
 
 /**
- * What k3s is started with now and won't be with Drover's unit, other than its flags: directives, variables
- * (`$NAME`) and a wrapper around it. Names only, because the values may be secret.
+ * Lists what the k3s service would lose under Drover's unit, other than flags: directives, variables
+ * (`$NAME`) and a wrapper command. Only names are returned, because values may be secret.
  */
 export const serviceLosses = (now: Service, next: Service): readonly string[] => {
   const variables = Object.entries(now.env)

@@ -9,14 +9,14 @@ import {
 import { type FileFlags, mergeConfigFiles } from './config-file.ts'
 import { type Environment, parseCommand, withEnvironment } from './flags.ts'
 
-/** The files of a host, as they are, as they were or as they will be. A missing file or folder is empty. */
+/** Read access to a host's current, original or planned files. A missing file or folder reads as empty. */
 export type FileSource = {
   readonly text: (path: string) => Promise<string>
-  /** Sorted names. */
+  /** Returns a folder's entry names, sorted. */
   readonly list: (folder: string) => Promise<readonly string[]>
 }
 
-/** A directive with the unit file or drop-in that has it. */
+/** A systemd directive and the unit file or drop-in that it comes from. */
 export type PlacedDirective = Directive & { readonly file: string }
 
 /** How systemd starts k3s. */
@@ -30,7 +30,7 @@ export type Service = {
   readonly command: { readonly words: readonly string[]; readonly file: string }
 }
 
-/** Of drop-ins with the same name, the one in the later folder counts. */
+/** If drop-ins share a name, the one in the later folder wins. */
 const UNIT_FOLDERS = ['/usr/lib/systemd/system', '/run/systemd/system', '/etc/systemd/system']
 
 const dropInsOf = async (files: FileSource, unit: string): Promise<readonly string[]> => {
@@ -49,7 +49,7 @@ const inForce = (directives: readonly PlacedDirective[], key: string): readonly 
 
 type Variables = { readonly file: string; readonly env: Environment }
 
-/** Environment files win over `Environment=`, wherever they are named. */
+/** Environment files override `Environment=`, regardless of order. */
 const readVariables = async (
   files: FileSource,
   unit: string,
@@ -83,7 +83,10 @@ export const readService = async (files: FileSource, role: Role): Promise<Servic
 /** True for the name of a file that k3s reads in a `config.yaml.d`. */
 export const isConfigDropIn = (name: string): boolean => /\.ya?ml$/i.test(name)
 
-/** The arguments of k3s; none where the service runs a wrapper, whose arguments mean something else. */
+/**
+ * Returns the arguments passed to k3s. Empty if the service runs a wrapper, whose arguments mean something
+ * else.
+ */
 export const argumentsOf = ({ command: { words } }: Service): readonly string[] =>
   words[0]?.endsWith('/k3s') === true ? words.slice(1) : []
 

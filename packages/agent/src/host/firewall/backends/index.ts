@@ -1,5 +1,5 @@
 import type { FirewallBackend } from '../backend.ts'
 import { nftables } from './nftables.ts'
 
-/** Every way to carry a ruleset out, the best first. */
+/** All firewall backends, in order of preference. */
 export const BACKENDS: readonly FirewallBackend[] = [nftables]

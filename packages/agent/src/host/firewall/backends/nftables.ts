@@ -25,8 +25,8 @@ const LIST = ['-j', 'list', 'table', ...FIREWALL.table.split(' ')] as const
 const COUNTS = /"(?:packets|bytes)": ?\d+/g
 
 /**
- * The resident agent looks every few seconds, and mostly at the very same texts: to take them apart anew
- * would cost it memory for good.
+ * The agent polls every few seconds and usually gets the same text. Parsing it again each time would
+ * permanently grow its memory use.
  */
 const KNOWN = {
   kernel: new WeakMap<PartsReader, Parsed>(),
@@ -62,7 +62,7 @@ const load = async (host: PartsWriter, path: string): Promise<void> => {
     })
 }
 
-/** Loads one transaction: all of it or nothing. */
+/** Loads the commands as one atomic nft transaction. */
 const run = async (host: PartsWriter, commands: readonly NftCommand[]): Promise<void> => {
   if (commands.length === 0) return
   await host.files.write(FIREWALL_AT.transaction, transaction(commands), 0o600)
@@ -99,7 +99,7 @@ const enableAtBoot = async (host: PartsWriter): Promise<void> => {
   if (!unit.enabled) await host.units.enable(FIREWALL.unit)
 }
 
-/** systemd carries restarts of nftables.service on to our unit only while that one is active. */
+/** systemd only propagates restarts of nftables.service to Drover's unit while that unit is active. */
 const beActive = async (host: PartsWriter): Promise<void> => {
   if ((await host.units.state(FIREWALL.unit)).active !== 'active') await host.units.start(FIREWALL.unit)
 }
@@ -116,7 +116,7 @@ const commit = async (host: PartsWriter, ruleset: Ruleset): Promise<void> => {
   await beActive(host)
 }
 
-/** The connections of members that left go on until they are forgotten. */
+/** Connections from removed members stay open until their conntrack entries are deleted. */
 const forget = async (host: PartsWriter, gone: readonly string[]): Promise<void> => {
   if (gone.length === 0 || !(await host.tools.has('conntrack'))) return
   for (const address of gone)
@@ -141,7 +141,7 @@ const setMembers = async (host: PartsWriter, members: Members): Promise<void> =>
         had.nodes.filter((one) => !wanted.nodes.includes(one)),
       )
     } catch (error) {
-      if (tries >= MOST_TRIES) throw error // the resident half may have put the new list in force meanwhile
+      if (tries >= MOST_TRIES) throw error // Retry, because the resident agent may have applied the new list in the meantime.
     }
   }
 }
@@ -169,7 +169,9 @@ const remove = async (host: PartsWriter): Promise<readonly string[]> => {
   return [...removed, `table ${FIREWALL.table}`]
 }
 
-/** The table of Drover's own, by nft (1.0 or newer, with JSON). */
+/**
+ * The firewall backend that manages Drover's own nftables table. It needs nft 1.0 or newer with JSON support.
+ */
 export const nftables: FirewallBackend = {
   name: 'nftables',
   isThere: (host) => host.tools.has('nft'),

@@ -10,7 +10,10 @@ import { runUnconfined } from '../../run-unconfined.ts'
 import { type FrontEnd, without } from '../front-end.ts'
 
 const NAMES = Object.keys(POLICIES) as readonly Policy[]
-/** After the rules of zones, so that an admin's denials and bans win, and before a zone rejects the rest. */
+/**
+ * Runs after zone rules, so that an admin's denials and bans win, but before a zone rejects the remaining
+ * traffic.
+ */
 const PRIORITY = 100
 
 const fileOf = (policy: Policy, ending = ''): AbsolutePath =>
@@ -22,7 +25,9 @@ const run = (host: PartsWriter, ...args: readonly string[]): Promise<string> =>
 const readOurs = async (host: PartsReader, policy: Policy): Promise<readonly string[]> =>
   parsePolicy(policy, (await host.files.text(fileOf(policy))) ?? '')
 
-/** Policies of our own leave the files of zones alone. firewalld takes a new one only by a reload. */
+/**
+ * Using separate policies leaves the zone files untouched. firewalld needs a reload to pick up a new policy.
+ */
 const makePolicies = async (host: PartsWriter): Promise<void> => {
   for (const policy of NAMES) {
     if ((await readOurs(host, policy)).length > 0) continue
@@ -35,7 +40,10 @@ const makePolicies = async (host: PartsWriter): Promise<void> => {
   if (without(NAMES, (await run(host, '--get-policies')).split(/\s+/)).length > 0) await run(host, '--reload')
 }
 
-/** Without a reload, which would flush k3s's rules. The file comes last: it is what tells that all is done. */
+/**
+ * Avoids a reload, which would flush k3s's rules. The permanent config is changed last, because it signals
+ * completion.
+ */
 const change = async (host: PartsWriter, does: 'add' | 'remove', rules: readonly string[]): Promise<void> => {
   for (const policy of NAMES) {
     const own = rules.filter((rule) => rule.startsWith(`${policy} `))
@@ -49,7 +57,7 @@ const change = async (host: PartsWriter, does: 'add' | 'remove', rules: readonly
   }
 }
 
-/** Needs policies, which came with 0.9. */
+/** The firewalld front end. It needs policy support, which arrived in firewalld 0.9. */
 export const firewalld: FrontEnd = {
   name: 'firewalld',
   whyOn: async (host) => {
@@ -70,7 +78,7 @@ export const firewalld: FrontEnd = {
     await change(host, 'add', rules)
   },
   remove: (host, rules) => change(host, 'remove', rules),
-  // The empty policies that it still has in memory go with its next reload.
+  // The empty policies in firewalld's memory disappear at its next reload.
   forget: async (host) => {
     for (const policy of NAMES)
       for (const ending of ['', '.old']) await host.files.remove(fileOf(policy, ending))

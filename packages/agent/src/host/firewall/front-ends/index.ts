@@ -3,5 +3,5 @@ import type { FrontEnd } from '../front-end.ts'
 import { firewalld } from './firewalld.ts'
 import { ufw } from './ufw.ts'
 
-/** Every firewall that Drover's rules can stand beside. */
+/** The firewalls that Drover's rules can coexist with. */
 export const FRONT_ENDS: Readonly<Record<FrontEndName, FrontEnd>> = { ufw, firewalld }

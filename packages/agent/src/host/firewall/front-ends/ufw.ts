@@ -8,7 +8,7 @@ import { type FrontEnd, without } from '../front-end.ts'
 const textOf = async (host: PartsReader, path: string): Promise<string> =>
   (await host.files.text(absolutePath(path))) ?? ''
 
-/** With IPV6=no it neither takes rules of that family nor reads their file. */
+/** With IPV6=no, ufw neither accepts IPv6 rules nor reads their file. */
 const hasIpv6 = async (host: PartsReader): Promise<boolean> =>
   /^\s*IPV6\s*=\s*["']?yes/im.test(await textOf(host, '/etc/default/ufw'))
 
@@ -27,8 +27,8 @@ const change = async (host: PartsWriter, does: 'add' | 'delete', rules: readonly
 }
 
 /**
- * Its own file says whether it is on: its service runs either way. Our rules come last, so that an admin's
- * denials win.
+ * The ufw front end. Its config file says whether it is enabled, because its service runs either way.
+ * Drover's rules come last, so that an admin's denials win.
  */
 export const ufw: FrontEnd = {
   name: 'ufw',
