@@ -8,6 +8,6 @@ it.each([
   ['pinn', 'pin'],
   ['certificate', null],
   ['', null],
-])('%j is meant as %j', (word, expected) => {
+])('for the typo %j suggests %j', (word, expected) => {
   expect(nearestWord(word, ['urls', 'pin', 'key', 'releaseBase'])).toBe(expected)
 })

@@ -21,18 +21,18 @@ it.each([
     many(400, (index) => `${String(index)}${'\u20AC'.repeat(200)}`),
   ],
   ['names that JSON writes longer', many(400, (index) => `${String(index)}${'\u0001'.repeat(200)}`)],
-])('cuts %s into pieces that each fit, none lost and none too small', (_, nodes) => {
+])('splits nodes with %s into well-filled chunks within the size limit, losing none', (_, nodes) => {
   const pieces = nodePieces(nodes) ?? []
   expect(pieces.flat()).toEqual(nodes)
   for (const piece of pieces) expect(bytes(piece)).toBeLessThanOrEqual(NODES_LIMITS.partBytes)
   expect(pieces.length).toBeLessThanOrEqual(Math.ceil(bytes(nodes) / (NODES_LIMITS.partBytes / 2)))
 })
 
-it('is one empty piece where there are no nodes', () => {
+it('returns one empty chunk for an empty node list', () => {
   expect(nodePieces([])).toEqual([[]])
 })
 
-it('counts nodes too, and gives up where they are too many for one reading', () => {
+it('limits the nodes per chunk, and returns null when too many chunks are needed', () => {
   const limits = { ...NODES_LIMITS, parts: 2, perPart: 3 } as unknown as typeof NODES_LIMITS
   expect(nodePieces(many(6, String), limits)?.map((piece) => piece.length)).toEqual([3, 3])
   expect(nodePieces(many(7, String), limits)).toBeNull()

@@ -5,7 +5,7 @@ const NONE: PolicyFile = { is: 'none' }
 const start = { kind: 'k3s.start', class: 'disrupt', veto: false } as const
 const read = { kind: 'kubeconfig.read', class: 'observe', veto: false } as const
 
-describe('readPolicy', () => {
+describe('parseHostPolicy', () => {
   it.each([
     ['nothing', undefined],
     ['another version', { version: 2 }],
@@ -14,11 +14,11 @@ describe('readPolicy', () => {
     ['a step that does not exist', { version: 1, deny_types: ['k3s.strat'] }],
     ['a step that does not exist among the allowed', { version: 1, allow_types: ['k3s.strat'] }],
     ['a class that does not exist', { version: 1, classes: { destructive: 'deny' } }],
-  ])('refuses %s', (_name, value) => {
+  ])('marks the policy as broken when given %s', (_name, value) => {
     expect(readPolicy(value).is).toBe('broken')
   })
 
-  it('says what is wrong', () => {
+  it('names the unknown step in the error', () => {
     expect(readPolicy({ version: 1, deny_types: ['k3s.strat'] })).toEqual({
       is: 'broken',
       why: 'there is no step called k3s.strat',
@@ -26,8 +26,8 @@ describe('readPolicy', () => {
   })
 })
 
-describe('judge', () => {
-  it('allows everything where there is no policy', () => {
+describe('evaluatePolicy', () => {
+  it('allows a step when there is no policy file', () => {
     expect(judge({ ...start, file: NONE })).toBeNull()
   })
 
@@ -37,11 +37,11 @@ describe('judge', () => {
     ['its class', { version: 1, classes: { disrupt: 'deny' } }],
     ['a consent that nobody can give yet', { version: 1, classes: { disrupt: 'confirm' } }],
     ['a value that does not exist', { version: 1, classes: { disrupt: 'alow' } }],
-  ])('denies by %s', (_name, policy) => {
+  ])('denies a step because of %s', (_name, policy) => {
     expect(judge({ ...start, file: readPolicy(policy) })?.code).toBe('order.policy')
   })
 
-  it('lets a policy pass that names other steps', () => {
+  it('allows a step when the policy only denies other steps', () => {
     expect(
       judge({
         ...start,
@@ -54,12 +54,12 @@ describe('judge', () => {
     ).toBeNull()
   })
 
-  it('stops all that changes while VETO is there, and nothing else', () => {
+  it('allows only read-only steps while the VETO file exists', () => {
     expect(judge({ ...start, veto: true, file: NONE })?.code).toBe('order.veto')
     expect(judge({ ...read, veto: true, file: NONE })).toBeNull()
   })
 
-  it('stops all that changes while the policy cannot be relied on', () => {
+  it('allows only read-only steps while the policy file is broken', () => {
     const file: PolicyFile = { is: 'broken', why: 'line 3: syntax' }
     expect(judge({ ...start, file })).toEqual({
       code: 'order.policy',

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { readProxyFile } from './proxy-file.ts'
 
-it('reads lines as people write them, and nothing else', () => {
+it('parses proxy variables with quotes, spaces and export, and ignores other lines', () => {
   const text = `# of the office
 HTTPS_PROXY=http://anna:a=b@proxy.example:3128
 export http_proxy = "http://plain.example:3128"

@@ -3,7 +3,7 @@ import { scrub } from './scrub.ts'
 
 const HASH = '4afca6260bbe3f4131412d6df1a9f4928a3c2801de314290c2e1bb82a2f1a9d3'
 
-describe('scrub', () => {
+describe('redactSecrets', () => {
   it.each([
     ['a whole server token', `token K10${HASH}::server:secret-word given`, 'token [secret] given'],
     ['a bootstrap token', 'use abcdef.0123456789abcdef now', 'use [secret] now'],
@@ -58,19 +58,19 @@ describe('scrub', () => {
     expect(scrub(text, [])).toBe(masked)
   })
 
-  it('masks the secrets it is given, the longest first', () => {
+  it('masks explicitly listed secrets, longest first', () => {
     expect(scrub('one-two one-two-three', ['one-two', 'one-two-three'])).toBe('[secret] [secret]')
   })
 
   it.each(['a', '-', 'a:', '://', '-eyJ', 'x.', 'token=', 'A1b2+/'])(
-    'gets to the end of a line of half a megabyte of %j',
+    'finishes redacting a 500 kB line of repeated %j',
     (part) => {
       const text = part.repeat(500_000 / part.length)
       expect(scrub(`${text} password=hunter2`, [])).toMatch(/ password=\[secret\]$/)
     },
   )
 
-  it('leaves ordinary words, hashes and short values alone', () => {
+  it('leaves ordinary words, hashes and short values unmasked', () => {
     for (const text of [
       `sha256 ${HASH} at 10.0.0.11:6443, v1.36.2+k3s1, k3s.start`,
       'https://10.0.0.11:6443/v1-k3s/readyz: 500 Internal Server Error',

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { MIB, tooLittleSpace } from './space.ts'
 
-test('too little space is told so that what is freed by it is enough', () => {
+test('rounds free space down and required space up in the low disk space message', () => {
   expect(tooLittleSpace('/var', { free: 3.9 * MIB, need: 64.1 * MIB })).toBe(
     '/var has 3 MB free and needs 65 MB',
   )

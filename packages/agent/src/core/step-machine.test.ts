@@ -97,20 +97,20 @@ const CASES: Readonly<Record<string, Case>> = {
   },
 }
 
-describe('the verb after', () => {
-  it.each(Object.entries(CASES))('%s', (_name, { records, fresh, resumed }) => {
+describe('nextStepPhase', () => {
+  it.each(Object.entries(CASES))('picks the next phase for the journal state: %s', (_name, { records, fresh, resumed }) => {
     expect(nextVerb(stateOf(records), false)).toEqual(fresh)
     expect(nextVerb(stateOf(records), true)).toEqual(resumed)
   })
 
-  it('an end is none, acknowledged or not', () => {
+  it('stops after a final record, whether or not it was acknowledged', () => {
     const end: JournalRecord = { type: 'REFUSED', code: 'order.veto', message: 'm' }
     expect(nextVerb(stateOf([RECEIVED, end]), true)).toEqual({ verb: 'stop', end })
     expect(stateOf([RECEIVED, end, { type: 'ACKED' }])).toEqual({ at: 'ended', end, acknowledged: true })
     expect(stateOf([RECEIVED, { type: 'ACKED' }])).toEqual({ at: 'received' })
   })
 
-  it('too many beginnings is an undo', () => {
+  it('rolls back after too many interrupted apply attempts', () => {
     const often = Array.from({ length: MOST_BEGINNINGS }, () => [applying('n'), needed]).flat()
     expect(nextVerb(stateOf([RECEIVED, needed, ...often]), false)).toMatchObject({
       verb: 'undo',
@@ -119,7 +119,7 @@ describe('the verb after', () => {
     })
   })
 
-  it('a block without a code of an older record still ends the step', () => {
+  it('fails the step with a default code when an older blocked record has none', () => {
     const old: JournalRecord = { type: 'CHECKED', outcome: 'blocked', said: 'no' }
     expect(nextVerb(stateOf([RECEIVED, old]), false)).toMatchObject({
       verb: 'give-up',

@@ -79,7 +79,7 @@ describe('createReadCluster', () => {
     rmSync(folder, { recursive: true })
   })
 
-  it('asks with the certificate of the administrator, over one connection that is kept', async () => {
+  it('authenticates with the admin certificate and reuses one connection', async () => {
     const again = createReadCluster({ url, tls: folder })
     const first = await again()
     expect(first).toEqual({
@@ -91,7 +91,7 @@ describe('createReadCluster', () => {
     expect(asked[1]?.headers.accept).toContain('as=Table')
   })
 
-  it('tells what k3s says of the vote of a server, and asks for that only now and then', async () => {
+  it("reports each server's EtcdIsVoter condition and caches it between polls", async () => {
     answers[VOTERS_PATH] = ok(
       JSON.stringify({
         items: [
@@ -107,7 +107,7 @@ describe('createReadCluster', () => {
     expect(asked.filter((request) => request.url === VOTERS_PATH)).toHaveLength(1)
   })
 
-  it('tells which Nodes Drover has drained; asks for that now and then, and always while one is cordoned', async () => {
+  it('flags drained Nodes, querying them on every poll only while a Node is cordoned', async () => {
     const again = createReadCluster({ url, tls: folder })
     const times = (): number => asked.filter((request) => request.url === DRAINED_PATH).length
     await again()
@@ -122,7 +122,7 @@ describe('createReadCluster', () => {
     expect(await again()).toEqual({ ready: true, nodes: null })
   })
 
-  it('tells what Drover gave the Nodes, page by page; asks for that now and then, and always after a step', async () => {
+  it('pages through managed Node labels and caches them until a forced refresh', async () => {
     const page = (name: string, tier: string, more: string): string =>
       JSON.stringify({
         metadata: { continue: more },
@@ -145,12 +145,12 @@ describe('createReadCluster', () => {
     expect(await given(true)).toEqual([['tier=api'], [], []])
   })
 
-  it('does not know what Drover gave the Nodes until that was told once', async () => {
+  it('omits managed labels until they have been read successfully once', async () => {
     answers[GIVEN_PATH] = ok('no list')
     expect((await read())?.nodes?.[0]).not.toHaveProperty('given')
   })
 
-  it('asks for no nodes where the server is not ready', async () => {
+  it("doesn't list Nodes while the API server isn't ready", async () => {
     answers['/readyz'] = (response) => void response.writeHead(500).end('[-]etcd failed')
     expect(await read()).toEqual({ ready: false, nodes: null })
     expect(asked.map((request) => request.url)).toEqual(['/readyz'])
@@ -165,23 +165,23 @@ describe('createReadCluster', () => {
         void response.writeHead(200, { 'content-length': '100' }).write('{', () => response.destroy()),
     ],
     ['says too much', (response) => void response.end('x'.repeat(9_000_000))],
-  ])('knows no nodes where the list %s', async (_, answer) => {
+  ])('reports Nodes as unknown when the list request %s', async (_, answer) => {
     answers[NODES_PATH] = answer
     expect(await read()).toEqual({ ready: true, nodes: null })
   })
 
-  it('is null where nothing answers in time', async () => {
+  it('returns null when the API server times out', async () => {
     answers['/readyz'] = () => undefined
     expect(await read()).toBeNull()
   })
 
-  it("believes no certificate but the cluster's", async () => {
+  it("rejects a server certificate that the cluster's CA didn't sign", async () => {
     writeFileSync(join(folder, 'server-ca.crt'), (await newAuthority('server-ca')).certificate)
     expect(await read()).toBeNull()
     expect(asked).toEqual([])
   })
 
-  it('is null before k3s has made its credentials, and where nobody listens', async () => {
+  it("returns null when k3s's credentials are missing or the connection is refused", async () => {
     rmSync(join(folder, 'server-ca.crt'))
     expect(await read()).toBeNull()
     writeFileSync(join(folder, 'server-ca.crt'), ca)

@@ -83,7 +83,7 @@ describe('readFacts', () => {
   })
   afterEach(() => rmSync(dirname(root), { recursive: true }))
 
-  it('finds nothing on a bare host, nor on one with a k3s that is not ours', async () => {
+  it('reports no k3s on a bare host or one with an unmanaged k3s', async () => {
     const vip = { ...BARE_TOLD.vip, lacks: 'keepalived curl' }
     const nothing = { facts: { ...BARE_TOLD, route: 'none', relabels: true, vip }, cluster: null }
     expect(await read()).toEqual(nothing)
@@ -94,7 +94,7 @@ describe('readFacts', () => {
     expect(asked).toBe(0)
   })
 
-  it('takes the word of the mark while the binary is the file that was installed', async () => {
+  it('trusts the install marker only while the k3s binary is unchanged', async () => {
     install()
     expect((await read()).facts).toMatchObject({
       binary: { version: 'v1.36.2+k3s1', sha256: SHA },
@@ -108,7 +108,7 @@ describe('readFacts', () => {
     expect((await read()).facts).toMatchObject({ binary: null, images: {} })
   })
 
-  it('shows the drop-in as it is and who overrides it', async () => {
+  it("reports Drover's config drop-in and the files that override it", async () => {
     configure('server')
     put(`${K3S.dropIns}/60-mine.yaml`, 'node-ip: 10.9.9.9\n')
     put(`${K3S.dropIns}/70-notes.txt`, 'disable: []\n')
@@ -127,7 +127,7 @@ describe('readFacts', () => {
     ['active', 'active'],
     ['reloading', 'active'],
     ['failed', 'failed'],
-  ] as const)('a unit that is %s is %s', async (active, state) => {
+  ] as const)('reports the systemd unit state %s as %s', async (active, state) => {
     configure('agent')
     unit = { ...stopped, active, restarts: 3 }
     expect((await read()).facts.k3s).toEqual({
@@ -144,7 +144,7 @@ describe('readFacts', () => {
     expect(asked).toBe(0)
   })
 
-  it('is current while binary and settings are those of the last start', async () => {
+  it('reports k3s as current while its binary and settings match the last start', async () => {
     install()
     configure('server')
     put(DROVER.wasActive, '')
@@ -177,7 +177,7 @@ describe('readFacts', () => {
     expect((await read()).facts.k3s?.current).toBe(false)
   })
 
-  it('takes over for a second what it read, for five what takes programs, and nothing where all is to be anew', async () => {
+  it('caches facts for one second and the firewall for five, unless a refresh is forced', async () => {
     let [now, firewalls] = [0, 0]
     configure('server')
     unit = { ...stopped, active: 'active' }
@@ -212,7 +212,7 @@ describe('readFacts', () => {
     expect(await states()).toEqual([2, 4, 3])
   })
 
-  it('asks the API of a server while it starts, never of one that is stopped', async () => {
+  it('queries the API of a starting server but not of a stopped one', async () => {
     configure('server')
     unit = { ...stopped, active: 'activating' }
     expect((await read()).cluster).toEqual(up)
@@ -221,7 +221,7 @@ describe('readFacts', () => {
     expect(asked).toBe(1)
   })
 
-  it('tells the last fatal line while it does not come up, without secrets', async () => {
+  it('reports the last fatal log line, redacted, while k3s fails to start', async () => {
     configure('server')
     log = [`time="x" level=fatal msg="token K10${'a'.repeat(64)}::server:verysecret refused"`]
     unit = { ...stopped, active: 'failed' }
@@ -230,7 +230,7 @@ describe('readFacts', () => {
     expect((await read()).facts.k3s?.lastFatal).toBeNull()
   })
 
-  it('takes a server that k3s refuses to start with its own files for one that has failed', async () => {
+  it('reports a server as failed when its files are newer than the datastore', async () => {
     configure('server')
     unit = { ...stopped, active: 'activating', restarts: 2 }
     log = [
@@ -241,7 +241,7 @@ describe('readFacts', () => {
     expect((await read()).facts.k3s?.state).toBe('starting')
   })
 
-  it('tells what the kernel has, what our file keeps, what was there before, and who comes after it', async () => {
+  it('reports current, persisted, original and overridden sysctl values', async () => {
     put('/proc/sys/kernel/panic', '10\n')
     put('/proc/sys/kernel/panic_on_oops', '-1\n')
     put('/proc/sys/vm/panic_on_oom', 'what?\n')
@@ -264,7 +264,7 @@ describe('readFacts', () => {
     expect((await read()).facts.sysctls.before).toEqual({})
   })
 
-  it('a new claim alone leaves it current: k3s does not read it', async () => {
+  it('keeps k3s current when only the claim file changes', async () => {
     install()
     configure('server')
     unit = { ...stopped, active: 'active', invocation: 'second' }
@@ -282,7 +282,7 @@ describe('readFacts', () => {
     expect((await read()).facts.k3s).toMatchObject({ current: true, incarnation: 3 })
   })
 
-  it('names the whole snapshots, newest first, and those that its token opens; at most 64', async () => {
+  it('lists up to 64 complete snapshots, newest first, and flags those that the token decrypts', async () => {
     const meta = (name: string, more: object): void => {
       put(`${DROVER.snapshots}/${name}/state.db`, 'x'.repeat(4096))
       put(
@@ -321,7 +321,7 @@ describe('readFacts', () => {
     expect([many.length, many[0]?.name, many[1]?.name]).toEqual([64, 'second', 'first'])
   })
 
-  it('a firewall that cannot be read just now is told as that and keeps no other fact back', async () => {
+  it('reports an unreadable firewall as such and still returns the other facts', async () => {
     install()
     const busy = async (): Promise<never> => Promise.reject(new Error('nft: Device or resource busy'))
     const { facts } = await readFacts({
@@ -334,7 +334,7 @@ describe('readFacts', () => {
     })
   })
 
-  it('counts a damaged claim as none', async () => {
+  it('treats a corrupt claim file as missing', async () => {
     configure('server')
     put(DROVER.claim, '{"cluster":"home"')
     expect((await read()).facts).toMatchObject({ claim: null, k3s: null })

@@ -16,7 +16,7 @@ const fresh = (): string => {
 }
 const CLOSED = [{ chain: { family: 'inet', table: 'mine', name: 'in', hook: 'input', policy: 'drop' } }]
 
-test('tells what is in force, and who else is in charge', async () => {
+test('reports the staged firewall rules, the backend and the repair count', async () => {
   const root = fresh()
   const read = createReadFirewall({ host: hostOf(root), repairs: () => 3, monotonic: () => 0 })
   await nftables.stage(hostOf(root), { ruleset: EXAMPLE_RULESET, windowMs: 5_000 })
@@ -29,7 +29,7 @@ test('tells what is in force, and who else is in charge', async () => {
   })
 })
 
-test('asks who else is in charge now and then while nobody is, and often while somebody is', async () => {
+test('checks for another firewall every five minutes, or every 15 s while one is active', async () => {
   const root = fresh()
   let now = 0
   const read = createReadFirewall({ host: hostOf(root), repairs: () => 0, monotonic: () => now })
@@ -46,7 +46,7 @@ test('asks who else is in charge now and then while nobody is, and often while s
 
 const WITHOUT_NFT = { has: async (tool: string) => tool !== 'nft' }
 
-test('a host without nft has no backend', async () => {
+test('reports no firewall backend on a host without nft', async () => {
   const host = standIn(hostOf(fresh()), { tools: WITHOUT_NFT })
   expect(await createReadFirewall({ host, repairs: () => 0, monotonic: () => 0 })()).toMatchObject({
     active: null,
@@ -63,7 +63,7 @@ const broken = (root: string): HostReader => {
   return standIn(host, { tools: { read } })
 }
 
-test('what cannot be read is told as that, not as no firewall', async () => {
+test('reports a read failure as unreadable rather than as no firewall', async () => {
   const root = fresh()
   const read = (host: HostReader) => createReadFirewall({ host, repairs: () => 2, monotonic: () => 0 })()
   expect(await read(broken(root))).toMatchObject({
@@ -83,7 +83,7 @@ test('what cannot be read is told as that, not as no firewall', async () => {
   })
 })
 
-test('what is in force is told even where nobody can say who else is in charge', async () => {
+test('reports the active rules even when detecting other firewalls fails', async () => {
   const root = fresh()
   await nftables.commit(hostOf(root), EXAMPLE_RULESET)
   const host = standIn(hostOf(root), { units: { state: () => Promise.reject(new Error('no bus')) } })
@@ -94,7 +94,7 @@ test('what is in force is told even where nobody can say who else is in charge',
   })
 })
 
-test('tells the SSH sessions that are open; the ports of sshd are asked for now and then', async () => {
+test("reports open SSH sessions and caches sshd's ports for five minutes", async () => {
   const root = fresh()
   let now = 0
   const asked: (readonly string[])[] = []
@@ -138,7 +138,7 @@ test('tells the SSH sessions that are open; the ports of sshd are asked for now 
   expect(asked.filter(([first]) => first === '-tlnpH')).toHaveLength(2)
 })
 
-test('a host that cannot tell its sessions tells the rest', async () => {
+test("still reports the firewall when SSH sessions can't be listed", async () => {
   const host = hostOf(fresh())
   const mute = standIn(host, {
     tools: {

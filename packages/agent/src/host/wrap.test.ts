@@ -20,7 +20,7 @@ const watched = (isVetoed = false) => {
   return { changes, host }
 }
 
-test('a change is seen with its part and what it changes; a look is not', async () => {
+test('intercepts mutations with their name and target, but not reads', async () => {
   const { changes, host } = watched()
   const path = absolutePath('/etc/drover/file')
   await host.files.write(path, 'text', 0o600)
@@ -29,14 +29,14 @@ test('a change is seen with its part and what it changes; a look is not', async 
   expect(changes).toEqual(['files.write /etc/drover/file', 'etcd.promote 7'])
 })
 
-test('the firewall changes nothing that is not seen', async () => {
+test('intercepts the mutations that the firewall makes', async () => {
   const { changes, host } = watched()
   await host.firewall.stage({ ruleset: EXAMPLE_RULESET, windowMs: 5_000 })
   expect(changes).toContain('tools.change nft')
   expect((await host.firewall.state()).staged).not.toBeNull()
 })
 
-test('nothing is changed where it may not be', async () => {
+test('leaves the host unchanged when the interceptor throws', async () => {
   const { host } = watched(true)
   await expect(host.firewall.stage({ ruleset: EXAMPLE_RULESET, windowMs: 5_000 })).rejects.toThrow('vetoed')
   expect((await host.firewall.state()).staged).toBeNull()

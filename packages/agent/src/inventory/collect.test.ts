@@ -14,7 +14,7 @@ import { readText } from './read-text.ts'
 import { socketOwners } from './socket-owners.ts'
 
 // These tests read the real machine and only write to their own temporary folder.
-describe('the inventory of this machine', () => {
+describe('collectInventory on this machine', () => {
   let folder: string
   let tools: CollectorTools
   beforeEach(() => {
@@ -39,7 +39,7 @@ describe('the inventory of this machine', () => {
   })
   afterEach(() => rmSync(folder, { recursive: true }))
 
-  it('has every section, each of its schema', async () => {
+  it('collects every section, each valid against its schema', async () => {
     const { sections, failed } = await collectInventory([], tools)
     expect(failed).toEqual({})
     expect(sections.hardware).toMatchObject({
@@ -56,7 +56,7 @@ describe('the inventory of this machine', () => {
     expect(sections.state?.data.filesystem).not.toBe('')
   })
 
-  it('reads only what is asked for, and says which section it could not read', async () => {
+  it('collects only the requested sections and reports those that failed', async () => {
     const broken: CollectorTools = {
       ...tools,
       host: {
@@ -78,7 +78,7 @@ describe('the inventory of this machine', () => {
     ])
   })
 
-  it('measures fsync once a day, and anew where a person asks', async () => {
+  it('caches the fsync measurement for a day, unless a fresh one is requested', async () => {
     const first = (await collectInventory(['state'], tools)).sections.state?.data.fsyncP99Us
     expect(first).toBeGreaterThan(0)
     expect(readdirSync(folder)).toEqual(['fsync-probe.json'])
@@ -103,14 +103,14 @@ describe('the inventory of this machine', () => {
 })
 
 describe('fsync probe', () => {
-  it('rejects where it cannot write, and a damaged result is none', async () => {
+  it('throws on an unwritable folder, and ignores a corrupt cached result', async () => {
     await expect(probeFsync('/nonexistent')).rejects.toThrow(/ENOENT/)
     expect(await readFsyncResult('/etc/hostname', { device: 1, now: 1 })).toBeNull()
   })
 })
 
-describe('socketOwners', () => {
-  it('finds the process behind a socket, and whether it is of our k3s', async () => {
+describe('findSocketOwners', () => {
+  it("finds the process that owns a socket and whether it belongs to Drover's k3s", async () => {
     const server = createServer()
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
     const { port } = server.address() as AddressInfo
@@ -126,13 +126,13 @@ describe('socketOwners', () => {
     expect([...owners]).toEqual([[inode, { name: basename(process.execPath), ours: false }]])
   })
 
-  it('asks nobody where there is nothing to ask', async () => {
+  it('returns no owners for an empty set of sockets', async () => {
     expect((await socketOwners(new Set(), true)).size).toBe(0)
   })
 })
 
 describe('readText', () => {
-  it('reads files without a size, at most as much as is allowed, and null where there is none', async () => {
+  it('reads /proc files up to the size limit, and returns null for a missing file', async () => {
     expect(await readText('/proc/self/mountinfo')).toContain(' / ')
     expect(await readText('/proc/self/mountinfo', 10)).toHaveLength(10)
     expect(await readText('/proc/nothing')).toBeNull()
@@ -140,15 +140,15 @@ describe('readText', () => {
   })
 })
 
-describe('inTime', () => {
-  it('gives up an answer that does not come and one that fails', async () => {
+describe('withTimeoutOrNull', () => {
+  it('returns null when the call times out or throws', async () => {
     expect(await inTime(() => new Promise(() => undefined), 5)).toBeNull()
     expect(await inTime(() => Promise.reject(new Error('x')))).toBeNull()
     expect(await inTime(async () => 1)).toBe(1)
   })
 })
 
-describe('the inventory child', () => {
+describe('inventory child process', () => {
   const run = (...args: readonly string[]): Promise<{ code: number; stdout: string; stderr: string }> =>
     new Promise((resolve) => {
       const main = new URL('../children.ts', import.meta.url).pathname
@@ -157,13 +157,13 @@ describe('the inventory child', () => {
       )
     })
 
-  it('prints one line of JSON', async () => {
+  it('prints the inventory as one line of JSON', async () => {
     const { code, stdout } = await run('inventory', 'network')
     expect([code, stdout.split('\n').length]).toEqual([0, 2])
     expect(JSON.parse(stdout)).toMatchObject({ sections: { network: {} }, failed: {} })
   })
 
-  it('knows its commands', async () => {
+  it('handles --help, --version, unknown commands and invalid arguments', async () => {
     expect(await run('inventory', 'weather')).toMatchObject({
       code: 2,
       stderr: 'drover-agent: there is no section called "weather"\n',

@@ -25,14 +25,14 @@ it.each([
   ],
   ['by its short name', 'ExecStart=/usr/local/bin/k3s agent --server https://10.0.0.11:6443 -t secret\n'],
   ['in its environment', 'Environment="K3S_TOKEN=secret"\n'],
-])('a token is found %s', async (_where, text) => {
+])('finds a token %s only while the unit is world-readable', async (_where, text) => {
   write('k3s.service', 0o644, text)
   expect(await found()).toEqual([at('k3s.service')])
   write('k3s.service', 0o640, text)
   expect(await found()).toEqual([])
 })
 
-it('a token is found in settings, unless nobody gets to them', async () => {
+it('finds a token in a config file, unless its folder is closed to other users', async () => {
   write('settings/config.yaml', 0o644, 'token-file: /etc/k3s-token\ntls-san: [k3s.example]\n')
   write('settings/config.yaml.d/10-join.yaml', 0o644, 'token: secret\n')
   expect(await found()).toEqual([at('settings/config.yaml.d/10-join.yaml')])
@@ -40,7 +40,7 @@ it('a token is found in settings, unless nobody gets to them', async () => {
   expect(await found()).toEqual([])
 })
 
-it('the name of a file with a token is none', async () => {
+it("doesn't report the path of a token file as a token", async () => {
   write('k3s.service', 0o644, 'ExecStart=/usr/local/bin/k3s server --token-file /etc/k3s-token\n')
   write('default', 0o644, 'K3S_TOKEN_FILE=/etc/k3s-token\nK3S_TOKEN=\n')
   expect(await found()).toEqual([])

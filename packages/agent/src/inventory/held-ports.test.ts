@@ -5,8 +5,8 @@ import { heldPorts } from './held-ports.ts'
 const API: Socket = { proto: 'tcp', port: 6443, inode: '1' }
 const SSH: Socket = { proto: 'tcp', port: 22, inode: '2' }
 
-describe('heldPorts', () => {
-  it('names a port that stays open although nobody of ours runs', async () => {
+describe('readPortConflicts', () => {
+  it("reports a k3s port that stays open while Drover's k3s isn't running", async () => {
     expect(
       await heldPorts({
         sockets: async () => [API, SSH],
@@ -16,7 +16,7 @@ describe('heldPorts', () => {
     ).toEqual(['tcp/6443'])
   })
 
-  it('does not name the port of a k3s that ended between two looks, of which nobody sees the holder any more', async () => {
+  it('ignores the port of a k3s that exited between two queries', async () => {
     let open = [API]
     const ends = async (): Promise<boolean> => {
       open = []
@@ -27,7 +27,7 @@ describe('heldPorts', () => {
     ).toEqual([])
   })
 
-  it('looks for nobody where no port of k3s is open', async () => {
+  it("doesn't look up owners when no k3s port is open", async () => {
     const never = async (): Promise<never> => {
       throw new Error('nothing is to be asked')
     }

@@ -13,7 +13,7 @@ import { readCertificates } from './read-certificates.ts'
 
 const NOBODY = 1
 
-describe('readCertificates', () => {
+describe('readK3sCertificates', () => {
   let folder: string
   let server: Server
   let [authority, leaf] = ['', '']
@@ -51,7 +51,7 @@ describe('readCertificates', () => {
   })
   afterAll(() => void server.close())
 
-  it('tells of a server what it uses, its CAs, and what its port shows', async () => {
+  it("reports the expiry of a server's leaf certificates, CAs and served certificate", async () => {
     expect(unitFileOf('server')).toMatch(/\/k3s\.service$/)
     expect(await readCertificates(toolsOf(['k3s']), portOf())).toEqual({
       leaves: {
@@ -64,7 +64,7 @@ describe('readCertificates', () => {
     })
   })
 
-  it('says where its port shows what another CA has signed', async () => {
+  it('flags a served certificate that was signed by a different CA', async () => {
     put('server/tls/server-ca.crt', (await newAuthority('k3s-server-ca')).certificate)
     expect(await readCertificates(toolsOf(['k3s']), portOf())).toMatchObject({
       served: endOf(leaf),
@@ -73,7 +73,7 @@ describe('readCertificates', () => {
   })
 
   it.each([[['k3s-agent']], [['k3s-agent', 'k3s']]])(
-    'tells nothing of the life as a server that an agent had before: %j',
+    'ignores stale server certificates on a k3s agent with the units %j',
     async (units) => {
       expect(await readCertificates(toolsOf(units), portOf())).toEqual({
         leaves: { 'agent/client-kubelet.crt': endOf(leaf) },
@@ -83,14 +83,14 @@ describe('readCertificates', () => {
     },
   )
 
-  it('leaves out a file that is half written, and a port that nobody answers', async () => {
+  it('skips a half-written certificate file and an unreachable port', async () => {
     put('server/tls/client-admin.crt', leaf.slice(0, 200))
     const told = await readCertificates(toolsOf(['k3s']), NOBODY)
     expect(told.served).toBeNull()
     expect(Object.keys(told.leaves)).toEqual(['server/tls/etcd/client.crt', 'agent/client-kubelet.crt'])
   })
 
-  it('tells of nothing where there is no k3s', async () => {
+  it('reports no certificates on a host without k3s', async () => {
     expect(await readCertificates(toolsOf([]), portOf())).toEqual({
       leaves: {},
       authorities: {},

@@ -22,7 +22,7 @@ const NODE = JSON.stringify({
 const LIST = JSON.stringify({ items: [{ metadata: { name: 'two' } }, { metadata: { name: 'one' } }] })
 const PLANS = JSON.stringify({ items: [{ metadata: { name: 'server-plan', namespace: 'system-upgrade' } }] })
 
-describe('a k3s that is not from Drover', () => {
+describe('reading an unmanaged k3s', () => {
   let folder: string
   let [authority, leaf] = ['', '']
   const put = (file: string, text: string): void => {
@@ -58,7 +58,7 @@ describe('a k3s that is not from Drover', () => {
   })
   afterEach(() => rmSync(folder, { recursive: true }))
 
-  it('is told of a server with its flags, its datastore, its Nodes, and who else manages it', async () => {
+  it("reports a server's flags, datastore, Nodes and other managing tools", async () => {
     put('server/db/etcd/member/wal', '')
     const answers = {
       'kubelet 6443 /api/v1/nodes/one': NODE,
@@ -79,7 +79,7 @@ describe('a k3s that is not from Drover', () => {
     })
   })
 
-  it('is told of with what stands in its config files and does not run yet', async () => {
+  it("reports config file settings that k3s isn't running with yet", async () => {
     put('etc/rancher/k3s/config.yaml', 'disable: [traefik]\ntls-san: [k3s.example]\n')
     put('etc/rancher/k3s/config.yaml.d/10-more.yaml', 'node-label+: [tier=web]\n')
     put('etc/rancher/k3s/config.yaml.d/README', 'debug: true\n')
@@ -89,13 +89,13 @@ describe('a k3s that is not from Drover', () => {
     })
   })
 
-  it('is told of an agent by its own way to the API', async () => {
+  it("reads an agent node's settings through its local API port", async () => {
     const told = await readExisting(toolsOf('k3s-agent', { 'kubelet 6444 /api/v1/nodes/one': NODE }))
     expect(told).toMatchObject({ role: 'agent', node: 'one', managers: [] })
     expect(told).not.toHaveProperty('datastore')
   })
 
-  it('has managers that are told of any k3s, by a server alone', async () => {
+  it('reports upgrade controller plans only from a server', async () => {
     const answers = { 'admin 6443 /apis/upgrade.cattle.io/v1/plans': PLANS }
     const plan = 'plan system-upgrade/server-plan of the system upgrade controller'
     expect(await readRunningManagers(toolsOf('k3s', answers))).toEqual([plan])
@@ -103,7 +103,7 @@ describe('a k3s that is not from Drover', () => {
     expect(await readRunningManagers(toolsOf('', answers))).toEqual([])
   })
 
-  it('is none where nothing runs, or where it does not answer', async () => {
+  it("returns null when k3s isn't running or its API doesn't respond", async () => {
     expect(await readExisting(toolsOf('', {}))).toBeNull()
     expect(await readExisting(toolsOf('k3s', {}))).toBeNull()
   })

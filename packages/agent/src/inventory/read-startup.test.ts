@@ -76,6 +76,6 @@ it.each<[string, Readonly<Record<string, string>>, object]>([
     { '/etc/default/k3s': 'K3S_CONFIG_FILE=/srv/k3s.yaml' },
     { pending: ['config'], serviceOverrides: { K3S_CONFIG_FILE: '/etc/default/k3s' } },
   ],
-])('reports %s', async (_what, files, expected) => {
+])("comparing k3s's startup files reports %s", async (_what, files, expected) => {
   expect(await readStartup(filesInMemory({ ...unit(''), ...files }), 'server', RUNNING)).toEqual(expected)
 })

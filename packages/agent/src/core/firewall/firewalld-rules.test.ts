@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { firewalldRulesOf, parsePolicy } from './firewalld-rules.ts'
 
-it('reads from the file of a policy the very rules that were given to firewalld', () => {
+it('parses a policy file back into the rich rules that were given to firewalld', () => {
   const xml = `<?xml version="1.0" encoding="utf-8"?>
 <policy priority="100" target="CONTINUE">
   <rule family="ipv6">
@@ -22,7 +22,7 @@ it('reads from the file of a policy the very rules that were given to firewalld'
   ])
 })
 
-it('has pods forwarded by a policy of its own', () => {
+it('uses a separate firewalld policy for forwarded pod traffic', () => {
   expect(firewalldRulesOf({ kind: 'pods', from: '10.42.0.0/15' })).toEqual([
     'drover rule family="ipv4" source address="10.42.0.0/15" accept',
     'drover-pods rule family="ipv4" source address="10.42.0.0/15" accept',

@@ -16,12 +16,12 @@ const ESTABLISHED = `0 0 10.0.0.11:2222 10.0.0.2:50000
 
 `
 
-test('ports of sshd and of its socket unit, and 22 in any case', () => {
+test('finds the ports that sshd listens on and always includes 22', () => {
   expect(sshPorts(LISTENING)).toEqual([22, 2222])
   expect(sshPorts('')).toEqual([22])
 })
 
-test('sessions that came in to these ports, mapped addresses unwrapped', () => {
+test('finds inbound SSH sessions and unwraps IPv4-mapped addresses', () => {
   expect(sshSessions(ESTABLISHED, [22, 2222])).toEqual([
     { local: '10.0.0.11', port: 2222, peer: '10.0.0.2' },
     { local: '10.0.0.11', port: 22, peer: '10.0.0.3' },

@@ -44,8 +44,8 @@ const changed = (find: RegExp, change: (text: string) => string): string => {
   })
 }
 
-describe('reading the table back', () => {
-  it('gives the digests of the ruleset, from the kernel as from the kept file', () => {
+describe('reading the nftables table', () => {
+  it('derives the same ruleset digests from the kernel listing and from the saved file', () => {
     expect(read(LISTED)).toMatchObject({
       active: { digests: digestsOf(RULES) },
       staged: null,
@@ -55,14 +55,14 @@ describe('reading the table back', () => {
     expect(read(LISTED).active?.ruleset).toEqual(read(file(RULES)).active?.ruleset)
   })
 
-  it('tells whether servers hear each other by VRRP, which nft may call by its name', () => {
+  it('detects the VRRP rule whether nft prints the protocol by number or by name', () => {
     const shared: Ruleset = { ...RULES, vrrp: true }
     expect(digestsOf(shared).rules).not.toBe(digestsOf(RULES).rules)
     for (const text of [file(shared), file(shared).replace('"right":112', '"right":"vrrp"')])
       expect(read(text).active?.digests).toEqual(digestsOf(shared))
   })
 
-  it('tells on which interfaces nobody counts as a member', () => {
+  it('reads back the interfaces excluded from the rules for members', () => {
     for (const outside of [['eth1'], ['eth1', 'eth2']]) {
       const apart: Ruleset = { ...RULES, outside, vrrp: true }
       expect(digestsOf(apart).rules).not.toBe(digestsOf({ ...RULES, vrrp: true }).rules)
@@ -81,19 +81,19 @@ describe('reading the table back', () => {
     ['another generation', /"goto"/, ['gen_', 'gen_f']],
     ['another hook', /"hook"/, ['-110', '-90']],
     ['another policy', /"hook"/, ['"policy":"accept"', '"policy":"drop"']],
-  ])('knows %s as the work of somebody else', (_what, find, [from = '', to = '']) => {
+  ])('detects %s as a change made outside Drover', (_what, find, [from = '', to = '']) => {
     const state = read(changed(find, (text) => text.replace(from, to)))
     expect(state.active?.digests).not.toEqual(digestsOf(RULES))
   })
 
-  it('knows members that were added or taken', () => {
+  it('reflects a removed member address in the digests', () => {
     const less = read(
       changed(/"node4_/, (text) => text.replace('"10.0.0.77",', '').replace(',"10.0.0.77"', '')),
     )
     expect(less.active?.digests).toEqual(digestsOf({ ...RULES, nodes: ['10.0.0.11'] }))
   })
 
-  it('without a table, and with one that is only prepared, nothing is in force', () => {
+  it('reports no active rules when the table is missing or only prepared', () => {
     expect(read('{"nftables":[]}')).toEqual(NO_TABLE)
     expect(read(transaction(prepare(RULES)))).toMatchObject({
       active: null,
@@ -102,7 +102,7 @@ describe('reading the table back', () => {
     })
   })
 
-  it('tells a stage that runs from one whose time is over', () => {
+  it('distinguishes a running firewall trial from an expired one', () => {
     const staged = [...prepare(RULES), ...arm(digestsOf(RULES).rules, null, 2_500)]
     expect(read(transaction(staged))).toMatchObject({
       active: null,
@@ -118,14 +118,14 @@ describe('reading the table back', () => {
   })
 })
 
-describe('changing the table', () => {
-  it('keeps one generation and deletes what it names of the others', () => {
+describe('updating the nftables table', () => {
+  it('commits one rule generation and deletes the listed others', () => {
     const text = JSON.stringify(keep(digestsOf(RULES).rules, ['abcdefabcdef']))
     expect(text).toContain('gen_abcdefabcdef')
     expect(text.match(/"delete"/g)).toHaveLength(5)
   })
 
-  it('changes members by difference only', () => {
+  it('adds and removes only the member addresses that changed', () => {
     const to = { nodes: ['10.0.0.11', 'fd00::9'], servers: ['10.0.0.11'] }
     const text = JSON.stringify(changeMembers(digestsOf(RULES).rules, RULES, to))
     expect(text).toMatch(/add.*node6_.*fd00::9/)

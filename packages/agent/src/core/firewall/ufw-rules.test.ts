@@ -4,14 +4,14 @@ import { parseUfwRules, ufwCommand, ufwRulesOf } from './ufw-rules.ts'
 const commands = (...given: Parameters<typeof ufwRulesOf>): readonly string[] =>
   ufwRulesOf(...given).map((rule) => ufwCommand('add', rule).join(' '))
 
-it('opens ports to one source, in as many rules as ufw needs for them', () => {
+it('splits a long port list across several ufw rules', () => {
   expect(commands({ kind: 'udp', from: '::/0', ports: [1, 2, 3, 4, 5, 6, '7-9', 11] })).toEqual([
     'allow proto udp from ::/0 to ::/0 port 1,2,3,4,5,6,7:9 comment drover',
     'allow proto udp from ::/0 to ::/0 port 11 comment drover',
   ])
 })
 
-it('lets pods reach their host and be forwarded both ways', () => {
+it('allows pod traffic to the host and forwarding in both directions', () => {
   expect(commands({ kind: 'pods', from: '10.42.0.0/15' })).toEqual([
     'allow from 10.42.0.0/15 to 0.0.0.0/0 comment drover',
     'route allow from 10.42.0.0/15 to 0.0.0.0/0 comment drover',
@@ -24,7 +24,7 @@ it('lets pods reach their host and be forwarded both ways', () => {
   ])
 })
 
-it("tells Drover's rules from an admin's, whatever those do", () => {
+it("separates Drover's ufw rules from an administrator's, regardless of their action", () => {
   const text = `*filter
 ### tuple ### limit tcp 22 0.0.0.0/0 any 10.0.0.2 in comment=6d696e65
 -A ufw-user-input -p tcp --dport 22 -s 10.0.0.2 -j ufw-user-limit-accept

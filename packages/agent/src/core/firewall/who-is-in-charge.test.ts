@@ -6,7 +6,7 @@ const chain = (family: string, table: string, more: Readonly<Record<string, unkn
   chain: { family, table, name: 'in', policy: 'accept', ...more },
 })
 
-test('base chains of others at input and prerouting are seen, Drover’s own and the rest are not', () => {
+test("lists only the input and prerouting base chains that don't belong to Drover", () => {
   const text = listed(
     chain('ip', 'filter', { hook: 'input', policy: 'drop' }),
     chain('inet', 'drover', { hook: 'prerouting' }),
@@ -24,7 +24,7 @@ test.each([
   [[{ match: {} }, { drop: null }], false],
   [[{ xt: null }, { drop: null }], false],
   [[{ accept: null }], false],
-])('%j drops all: %s', (expr, wanted) => {
+])('nft rule %j drops all traffic: %s', (expr, wanted) => {
   expect(dropsAll(listed({ rule: { expr } }))).toBe(wanted)
 })
 
@@ -34,11 +34,11 @@ test.each([
   ['-A INPUT -s 10.0.0.0/8 -j DROP', false],
   ['-A KUBE-FIREWALL -j DROP', false],
   [':FORWARD DROP [0:0]', false],
-])('%s stands in the way: %s', (line, wanted) => {
+])('iptables line %s blocks all inbound traffic: %s', (line, wanted) => {
   expect(droppingLine(`*filter\n${line}\nCOMMIT\n`)).toBe(wanted ? line : null)
 })
 
-test('ufw is on by its own word alone', () => {
+test('treats ufw as enabled only when ufw.conf sets ENABLED=yes', () => {
   expect([
     ufwIsOn('# x\nENABLED=yes\nLOGLEVEL=low'),
     ufwIsOn('ENABLED=no'),

@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
 import { controllersOfV1, controllersOfV2 } from './controllers.ts'
 
-it('reads the root of cgroup v2, as on Debian 12 and as on Raspberry Pi OS', () => {
+it('parses the cgroup v2 controllers of Debian 12 and Raspberry Pi OS', () => {
   expect(controllersOfV2('cpuset cpu io memory hugetlb pids rdma misc\n')).toContain('memory')
   expect(controllersOfV2('cpuset cpu io pids\n')).toEqual(['cpuset', 'cpu', 'io', 'pids'])
 })
 
-it('leaves out what cgroup v1 has turned off', () => {
+it('omits disabled cgroup v1 controllers', () => {
   const text = [
     '#subsys_name\thierarchy\tnum_cgroups\tenabled',
     'cpuset\t9\t1\t1',

@@ -20,6 +20,6 @@ it.each<{ host: string; present: readonly string[]; marked?: true; found: readon
     found: [],
   },
   { host: 'a k3s that Drover installed', present: K3S_TRACES, marked: true, found: [] },
-])('$host', ({ present, marked, found }) => {
+])('detects whether k3s is unmanaged, given $host', ({ present, marked, found }) => {
   expect(foreignK3s(new Set(present), marked ?? false)).toEqual(found)
 })

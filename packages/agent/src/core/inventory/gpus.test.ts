@@ -34,12 +34,12 @@ it.each([
     [],
   ],
   ['a Jetson', [], 'nvidia,p3450-0000\0nvidia,jetson-nano\0nvidia,tegra210', ['nvidia']],
-])('%s', (...[, devices, compatible, vendors]) => {
+])('detects the GPU vendors of %s', (...[, devices, compatible, vendors]) => {
   const pci = devices.map(([kind = '', vendor = '']) => ({ class: kind, vendor }))
   expect(gpuVendors(pci, compatible)).toEqual(vendors)
 })
 
-it('the size of pages is what getconf says', () => {
+it('reads the same page size as getconf', () => {
   const bytes = Number(execFileSync('getconf', ['PAGESIZE'], { encoding: 'utf8' }))
   expect(pageKb(readFileSync('/proc/self/auxv'))).toBe(bytes / 1024)
   expect(pageKb(new Uint8Array(20))).toBeNull()

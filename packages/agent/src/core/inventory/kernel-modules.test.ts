@@ -5,7 +5,7 @@ const builtin = 'kernel/fs/overlayfs/overlay.ko\nkernel/net/netfilter/nf_conntra
 const available =
   'kernel/net/bridge/br-netfilter.ko.xz: kernel/net/bridge/bridge.ko.xz\nkernel/drivers/net/vxlan/vxlan.ko.zst:\nkernel/x/not_dummy.ko:\n'
 
-it('tells loaded, built in, available and missing apart', () => {
+it('classifies kernel modules as loaded, built in, available or missing', () => {
   const sources = {
     loaded: 'ip_tables 32768 1 iptable_nat, Live 0x0\niptable_nat 16384 0 - Live 0x0\n',
     builtin,
@@ -28,7 +28,7 @@ it('tells loaded, built in, available and missing apart', () => {
   })
 })
 
-it('calls nothing missing where the kernel has no list of modules, and believes what it sees', () => {
+it("reports only detected modules when the kernel's module lists are unreadable", () => {
   const signs = new Set([K3S_MODULES['overlay'] ?? ''])
   expect(kernelModules({ loaded: null, builtin: null, available: null, signs })).toEqual({
     overlay: 'builtin',

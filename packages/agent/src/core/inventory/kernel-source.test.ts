@@ -43,7 +43,7 @@ const addressesWith = (routes: string): readonly unknown[] =>
     nic.addresses.map(({ ip, passing = '-', source = 'not told' }) => [ip, passing, source]),
   )
 
-it('tells the address that the kernel sends from, and what others cannot rely on', () => {
+it("identifies the kernel's source address and flags secondary, temporary and deprecated addresses", () => {
   expect(addressesWith(ROUTES)).toEqual([
     ['10.0.0.5', '-', null],
     ['10.0.0.30', '-', 'default via 10.0.0.1 dev eth0 proto dhcp src 10.0.0.30'],
@@ -54,7 +54,7 @@ it('tells the address that the kernel sends from, and what others cannot rely on
   ])
 })
 
-it('goes by the first address of the link where routes name none, and tells nothing without routes', () => {
+it("uses the link's first address when no route sets a source, and reports no source without routes", () => {
   const bare = JSON.stringify([{ dst: 'default', gateway: '10.0.0.1', dev: 'eth0', flags: ['onlink'] }])
   expect(addressesWith(bare)[0]).toEqual(['10.0.0.5', '-', 'default via 10.0.0.1 dev eth0'])
   expect(addressesWith('[]')[0]).toEqual(['10.0.0.5', '-', 'not told'])

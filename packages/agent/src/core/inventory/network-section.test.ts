@@ -8,8 +8,8 @@ import { networkSection } from './network-section.ts'
 const fixture = (name: string): string =>
   readFileSync(new URL(`../../../../../test/fixtures/hosts/${name}`, import.meta.url), 'utf8')
 
-describe('networkSection', () => {
-  it('shows the host itself, not what containers brought', () => {
+describe('buildNetworkSection', () => {
+  it("lists the host's interfaces and routes without those of containers", () => {
     const section = networkSection({
       links: parseIpAddr(fixture('ubuntu-24.04-bond/ip-addr.json')),
       routes: parseIpRoute(fixture('ubuntu-24.04-bond/ip-4-route.json'), 4),
@@ -28,7 +28,7 @@ describe('networkSection', () => {
     expect(section.defaultRoute?.iface).toBe('bond0')
   })
 
-  it('stays within the lengths of the schema on a host with very many links and routes', () => {
+  it("truncates very long interface and route lists to the schema's limits", () => {
     const links = parseIpAddr(
       JSON.stringify(
         Array.from({ length: 600 }, (_, index) => ({ ifname: `eth${String(index)}`, link_type: 'ether' })),

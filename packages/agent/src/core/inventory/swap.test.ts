@@ -8,4 +8,4 @@ it.each([
   [HEAD, 0],
   [`${HEAD}/swap.img                               file\t\t4194300\t\t268\t\t-2\n`, 4095],
   [`${HEAD}/dev/zram0                              partition\t8388604\t\t0\t\t100\n`, 0],
-])('%j', (text, mb) => expect(swapMb(text)).toBe(mb))
+])('computes the swap size, excluding zram, from %j', (text, mb) => expect(swapMb(text)).toBe(mb))

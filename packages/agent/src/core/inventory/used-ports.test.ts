@@ -5,8 +5,8 @@ import { k3sSockets, usedPorts } from './used-ports.ts'
 const tcp = (port: number, inode: string): Socket => ({ proto: 'tcp', port, inode })
 const vxlan: Socket = { proto: 'udp', port: 8472, inode: '0' }
 
-describe('usedPorts', () => {
-  it('names each port of k3s once with its holder, in order, and nothing else', () => {
+describe('findPortConflicts', () => {
+  it('lists each conflicting k3s port once with its process, sorted', () => {
     const sockets = [
       tcp(10250, '3'),
       tcp(6443, '1'),
@@ -23,7 +23,7 @@ describe('usedPorts', () => {
     expect(usedPorts(sockets, owners, false)).toEqual(['tcp/10250', 'tcp/6443 (nginx)', 'udp/8472'])
   })
 
-  it('counts nothing of our own k3s, and a holder that cannot be seen as its while it runs', () => {
+  it("ignores ports of Drover's k3s, and unknown owners while that k3s runs", () => {
     const owners = new Map([
       ['1', { name: 'k3s-server', ours: true }],
       ['3', { name: 'haproxy', ours: false }],
@@ -33,7 +33,7 @@ describe('usedPorts', () => {
     ])
   })
 
-  it('asks only for owners of ports that matter', () => {
+  it('selects only the sockets on ports that k3s needs', () => {
     expect(k3sSockets([tcp(22, '1'), tcp(10259, '2')])).toEqual([tcp(10259, '2')])
   })
 })

@@ -6,19 +6,19 @@ const HELD =
 const ALONE =
   'error: unable to drain node "two" due to error: cannot delete cannot delete Pods that declare no controller (use --force to override): shop/bare, shop/other, continuing command...\n'
 
-describe('what kubectl drain says', () => {
-  it('names pods that a budget holds, each once', () => {
+describe('parseDrainOutput', () => {
+  it('lists each pod blocked by a PodDisruptionBudget once', () => {
     expect(readDrain(`node/two cordoned\n${HELD}${HELD}evicting pod shop/web-2\n`)).toEqual({
       held: ['shop/web-1'],
       alone: [],
     })
   })
 
-  it('names pods that nothing would start elsewhere', () => {
+  it('lists pods that have no controller', () => {
     expect(readDrain(ALONE)).toEqual({ held: [], alone: ['shop/bare', 'shop/other'] })
   })
 
-  it('says nothing of a time-out', () => {
+  it('lists no pods for a plain timeout', () => {
     expect(
       readDrain('error: unable to drain node "two" due to error: global timeout reached: 15s\n'),
     ).toEqual({ held: [], alone: [] })

@@ -16,13 +16,13 @@ const ONE = voter('1', 'one-56d8ffb8', '10.0.0.11')
 const LEARNER = { is: 'learner', id: '2', peer: 'https://10.0.0.12:2380' }
 const TWO = { node: 'two', ip: '10.0.0.12' }
 
-it('finds the learner of a Node, named or not started yet', () => {
+it("finds a Node's etcd member as a named learner, an unstarted learner or a voter", () => {
   expect(findMember([ONE, member('2', 'two-f4edddc2', '10.0.0.12')], TWO)).toEqual(LEARNER)
   expect(findMember([ONE, member('2', '', '10.0.0.12')], TWO)).toEqual(LEARNER)
   expect(findMember([ONE, voter('2', 'two-f4edddc2', '10.0.0.12')], TWO)).toEqual({ is: 'voter', id: '2' })
 })
 
-it('finds it by an IPv6 address, however that is written', () => {
+it('matches an IPv6 peer address in any notation', () => {
   expect(
     findMember([member('2', 'two-f4edddc2', '[fd00::12]')], { node: 'two', ip: 'fd00:0:0:0:0:0:0:12' }),
   ).toEqual({ ...LEARNER, peer: 'https://[fd00::12]:2380' })
@@ -60,11 +60,11 @@ it.each([
     [{ id: '2', name: 'two-f4edddc2', peer: '10.0.0.12', learner: true }],
     'there is no etcd member at 10.0.0.12 yet',
   ],
-] as const)('finds none where %s', (_name, members, said) => {
+] as const)('reports the etcd member as absent when %s', (_name, members, said) => {
   expect(findMember(members, TWO)).toEqual({ is: 'absent', said })
 })
 
-it('never guesses between two', () => {
+it('reports two matching etcd members as ambiguous', () => {
   const both = [voter('2', 'two-f4edddc2', '10.0.0.12'), member('3', '', '10.0.0.12')]
   expect(findMember(both, TWO)).toEqual({
     is: 'ambiguous',

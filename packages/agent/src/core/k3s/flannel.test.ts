@@ -9,9 +9,9 @@ describe('flannel', () => {
     ['{"Backend":{"Type":"toString"}}', null],
     ['{"Backend":', null],
     ['', null],
-  ])('%s has the backend %s', (text, backend) => expect(backendIn(text)).toBe(backend))
+  ])('net-conf.json %s has the backend %s', (text, backend) => expect(backendIn(text)).toBe(backend))
 
-  it('leaves the links of its backend alone, and those of others', () => {
+  it('selects only the interfaces of other flannel backends as stale', () => {
     const links = ['eth0', 'cni0', 'flannel.1', 'flannel-wg']
     expect(linksOfOthers('vxlan', links)).toEqual(['flannel-wg'])
     expect(linksOfOthers('host-gw', links)).toEqual(['flannel.1', 'flannel-wg'])
@@ -27,7 +27,7 @@ describe('flannel', () => {
     [both, 'nothing', false],
     ['FLANNEL_SUBNET=10.42.1.1/24\n', '10.42.2.0/24', false],
     ['FLANNEL_NETWORK=10.42.0.0/0\n', '10.42.2.0/24', false],
-  ])('of the pod networks of %j, %s is a part: %s', (text, part, is) =>
+  ])('given subnet.env %j, %s is a pod subnet: %s', (text, part, is) =>
     expect(isPartOf(podNetworksIn(text), part)).toBe(is),
   )
 })

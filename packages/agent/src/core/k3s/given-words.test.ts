@@ -20,8 +20,8 @@ const give = (to: MarkedNode, given: readonly string[], gone?: readonly string[]
 const GIVEN = ['disk=ssd', 'tier=web', 'dedicated=web:NoSchedule']
 const whole = give(node({ mine: '1' }, [NOT_READY]), GIVEN)
 
-describe('labels and taints of a Node', () => {
-  it('are given beside those of others, and known again', () => {
+describe('managed Node labels and taints', () => {
+  it('adds labels and taints alongside existing ones and records them as managed', () => {
     expect(whole.metadata.labels).toMatchObject({ mine: '1', tier: 'web', disk: 'ssd' })
     expect(whole.spec.taints).toEqual([
       { ...NOT_READY, value: '' },
@@ -34,7 +34,7 @@ describe('labels and taints of a Node', () => {
     ])
   })
 
-  it('are taken away again, and nothing else', () => {
+  it('removes only the labels and taints that Drover manages', () => {
     const bare = give(whole, [])
     expect(bare.metadata.labels).toEqual({ 'kubernetes.io/os': 'linux', mine: '1' })
     expect(bare.metadata.annotations).toEqual({})
@@ -42,7 +42,7 @@ describe('labels and taints of a Node', () => {
     expect(isAsGiven(bare, { given: [] })).toBe(true)
   })
 
-  it('get another value in the place of the one before', () => {
+  it('replaces the value of a managed label or taint', () => {
     const other = give(whole, ['tier=db', 'dedicated=db:NoSchedule'])
     expect(other.metadata.labels).toEqual({
       'kubernetes.io/os': 'linux',
@@ -53,14 +53,14 @@ describe('labels and taints of a Node', () => {
     expect(other.spec.taints.slice(1)).toEqual([{ key: 'dedicated', value: 'db', effect: 'NoSchedule' }])
   })
 
-  it('that somebody has changed since are theirs, and stay when the spec has them no longer', () => {
+  it('keeps a label that a user has changed, even after it leaves the spec', () => {
     const changed = MarkedNodeSchema.parse(mergePatch(whole, { metadata: { labels: { tier: 'mine' } } }))
     expect(givenWords(changed)).toEqual(['disk=ssd', 'dedicated=web:NoSchedule'])
     expect(isAsGiven(changed, { given: GIVEN })).toBe(false)
     expect(give(changed, []).metadata.labels).toMatchObject({ tier: 'mine' })
   })
 
-  it('from before Drover noted them go by what the order says of them', () => {
+  it('removes unrecorded labels and taints that the order lists as gone', () => {
     const old = node({ tier: 'web', mine: '1' }, [{ key: 'dedicated', value: 'web', effect: 'NoSchedule' }])
     const gone = ['tier=web', 'dedicated=web:NoSchedule', 'mine=2']
     expect([isAsGiven(old, { given: [] }), isAsGiven(old, { given: [], gone })]).toEqual([true, false])
@@ -68,7 +68,7 @@ describe('labels and taints of a Node', () => {
     expect([bare.metadata.labels, bare.spec.taints]).toEqual([{ 'kubernetes.io/os': 'linux', mine: '1' }, []])
   })
 
-  it('count as nobody’s where the note of them was spoilt', () => {
+  it('treats no labels as managed when the annotation is corrupt', () => {
     const annotations = { 'drover/given': '["kubernetes.io/os=linux", "no word"]' }
     const spoilt = MarkedNodeSchema.parse(mergePatch(whole, { metadata: { annotations } }))
     expect(givenWords(spoilt)).toEqual([])

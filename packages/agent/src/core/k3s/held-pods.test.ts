@@ -20,8 +20,8 @@ const BUDGETS = [
 const pods = readPods(PODS, VOLUMES)
 const budgets = readFullBudgets(BUDGETS)
 
-describe('what holds pods on a Node', () => {
-  it('is told of pods that a drain evicts, with what they have on the host', () =>
+describe('pods that block a drain', () => {
+  it('lists the pods that a drain evicts, with their host-local data', () =>
     expect(pods.map(({ name, data }) => [name, ...data])).toEqual([
       ['shop/web-1', 'emptyDir cache', 'emptyDir tmp'],
       ['shop/db-0', 'PersistentVolume pvc-1'],
@@ -29,12 +29,12 @@ describe('what holds pods on a Node', () => {
       ['other/bare'],
     ]))
 
-  it('names each budget with its own pods, and since when it allows none', () =>
+  it('names each blocking PodDisruptionBudget, its pods, and when it was exhausted', () =>
     expect(sayHeld(['shop/web-1', 'shop/db-0'], { pods, budgets })).toBe(
       'PodDisruptionBudget shop/web (disruptionsAllowed: 0 since 2026-12-20T14:03:00Z) holds shop/web-1; PodDisruptionBudget shop/data (disruptionsAllowed: 0) holds shop/db-0',
     ))
 
-  it('names the pods where no budget could be read', () =>
+  it('still names the blocked pods when no budget could be read', () =>
     expect(sayHeld(['shop/web-1'], { pods: [], budgets: [] })).toBe('a PodDisruptionBudget holds shop/web-1'))
 
   it.each([
@@ -42,7 +42,7 @@ describe('what holds pods on a Node', () => {
     ['NotIn', ['db'], false],
     ['Exists', [], true],
     ['DoesNotExist', [], false],
-  ])('selects by %s', (operator, values, wanted) => {
+  ])('evaluates the label selector operator %s', (operator, values, wanted) => {
     const [budget] = readFullBudgets(
       `shop/x\t0\t\t${JSON.stringify({ matchExpressions: [{ key: 'app', operator, values }] })}`,
     )
@@ -52,13 +52,13 @@ describe('what holds pods on a Node', () => {
   })
 })
 
-describe('what force would do', () => {
-  it('names the pods, and the data that go with the host', () =>
+describe('describeForcedDrain', () => {
+  it('names the pods to be deleted and the local data that would be lost', () =>
     expect(sayForced(pods)).toBe(
       '. Forcing it would delete shop/web-1, shop/db-0, shop/far-0, other/bare; lost with the host: data of shop/web-1 (emptyDir cache, emptyDir tmp), shop/db-0 (PersistentVolume pvc-1)',
     ))
 
-  it('counts what is too much for a sentence', () => {
+  it('truncates a long pod list and counts the rest', () => {
     const many = Array.from({ length: 12 }, (_, at) => ({ name: `a/p${String(at)}`, labels: {}, data: [] }))
     expect(sayForced(many)).toMatch(/a\/p9 and 2 more; none of them has data on the host$/)
     expect(sayForced([])).toBe('')

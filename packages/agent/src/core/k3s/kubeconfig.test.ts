@@ -22,8 +22,8 @@ users:
     client-key-data: a2V5
 `
 
-describe('parseKubeconfig', () => {
-  it('reads what k3s writes, also in the form of older releases', () => {
+describe('parseAdminKubeconfig', () => {
+  it('parses k3s.yaml from current and older k3s releases', () => {
     expect(parseKubeconfig(TEXT)).toEqual({ ca: 'Y2E=', cert: 'Y2VydA==', key: 'a2V5' })
     expect(parseKubeconfig(TEXT.replace('kind: Config\n', 'kind: Config\npreferences: {}\n'))).not.toBeNull()
   })
@@ -56,13 +56,13 @@ describe('parseKubeconfig', () => {
     ['carriage returns', TEXT.replaceAll('\n', '\r\n')],
     ['nothing', ''],
     ['half of it', TEXT.slice(0, 200)],
-  ])('refuses %s', (_name, text) => {
+  ])('rejects a kubeconfig with %s', (_name, text) => {
     expect(parseKubeconfig(text)).toBeNull()
   })
 })
 
 describe('renderKubeconfig', () => {
-  it('names one cluster, and its address for people', () => {
+  it('sets the given cluster name and server URL', () => {
     const text = renderKubeconfig(
       { ca: 'Y2E=', cert: 'Y2VydA==', key: 'a2V5' },
       'https://10.0.0.11:6443',

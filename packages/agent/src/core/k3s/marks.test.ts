@@ -16,8 +16,8 @@ const started: Started = {
   order: 'ord-a',
 }
 
-describe('marks', () => {
-  it('are read as they were written', () => {
+describe('k3s marker files', () => {
+  it('round-trips the claim, started and installed markers', () => {
     const installed = {
       version: 'v1.36.2+k3s1',
       sha256: 'c'.repeat(64),
@@ -31,12 +31,12 @@ describe('marks', () => {
     expect(parseInstalled(renderMark(installed))).toEqual(installed)
   })
 
-  it.each(['', '{', '[]', 'null', '{"cluster":"home"}'])('that are damaged are none: %j', (text) => {
+  it.each(['', '{', '[]', 'null', '{"cluster":"home"}'])('parses the corrupt marker %j as null', (text) => {
     expect([parseClaim(text), parseStarted(text), parseInstalled(text)]).toEqual([null, null, null])
   })
 })
 
-describe('isCurrent', () => {
+describe('isK3sStartCurrent', () => {
   const now = {
     binary: started.binary,
     settings: started.settings,
@@ -44,11 +44,11 @@ describe('isCurrent', () => {
     invocation: 'i2',
   }
 
-  it('holds once the unit was started anew with what is on disk', () => {
+  it('is true once the unit has restarted with the binary and settings on disk', () => {
     expect(isCurrent(started, now)).toBe(true)
   })
 
-  it('holds for what an agent started that counted more among the settings', () => {
+  it('accepts a settings digest computed by an older Drover agent', () => {
     for (const settings of now.earlier) expect(isCurrent({ ...started, settings }, now)).toBe(true)
   })
 
@@ -57,22 +57,22 @@ describe('isCurrent', () => {
     ['written down, but not started yet', started, { ...now, invocation: 'i1' }],
     ['other settings', started, { ...now, settings: 'd'.repeat(64) }],
     ['another binary', started, { ...now, binary: null }],
-  ])('does not hold where it was %s', (_name, mark, onDisk) => {
+  ])('is false when the k3s start is outdated: %s', (_name, mark, onDisk) => {
     expect(isCurrent(mark, onDisk)).toBe(false)
   })
 })
 
-describe('wantedFiles', () => {
+describe('desiredK3sFiles', () => {
   const secrets = { 'server-token': 'server-secret', 'agent-token': 'agent-secret' }
   const of = (role: 'server' | 'agent') =>
     wantedFiles({ role, claim, config: { 'node-name': 'one' }, secrets })
 
-  it('gives a worker no server token', () => {
+  it("doesn't write the server token on an agent node", () => {
     expect(JSON.stringify(of('agent'))).not.toContain('server-secret')
     expect(JSON.stringify(of('server'))).toContain('server-secret')
   })
 
-  it('names the CA of the cluster in each token, where it is known', () => {
+  it("includes the cluster's CA hash in each token when it is known", () => {
     const ca = 'a'.repeat(64)
     const files = wantedFiles({ role: 'server', claim, config: {}, secrets, ca })
     expect(files.slice(0, 2).map(({ text }) => text)).toEqual([
@@ -86,7 +86,7 @@ describe('wantedFiles', () => {
     ).toEqual(['agent-secret\n'])
   })
 
-  it('keeps secrets in files for root alone, and the claim for the end', () => {
+  it('makes secret files readable only by root, and writes the claim last', () => {
     const holding = of('server').filter(({ text }) => /-secret/.test(text))
     expect(holding.map(({ mode }) => mode)).toEqual([0o600, 0o600])
     expect(of('agent').at(-1)?.path).toBe('/var/lib/drover/claim.json')

@@ -28,6 +28,6 @@ it.each([
     'that would leave 1 of 2 voters running, and it takes 2',
   ],
   ['nobody', THREE, { id: '9', self: '1', only: 'any' }, null],
-] as const)('%s', (...[, members, removal, said]) => {
+] as const)('decides whether an etcd member may be removed: %s', (...[, members, removal, said]) => {
   expect(againstRemoval(members, removal)).toBe(said)
 })

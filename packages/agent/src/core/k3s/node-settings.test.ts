@@ -13,8 +13,8 @@ const node = (args: readonly string[], env: Readonly<Record<string, string>> = {
     },
   })
 
-describe('what k3s notes at its own Node', () => {
-  it('is read by flag, with and without a value, from command and config files', () => {
+describe('parseNodeSettings', () => {
+  it('parses flags with and without values from the node-args annotation', () => {
     const args = ['server', '--token', '********', '--disable', 'traefik', '--disable', 'servicelb']
     expect(
       parseNodeSettings(node([...args, '--cluster-init', '--write-kubeconfig-mode=644', '-i', 'a,b'])),
@@ -32,7 +32,7 @@ describe('what k3s notes at its own Node', () => {
     })
   })
 
-  it('has what only the environment says; the command wins, and what is no setting is left out', () => {
+  it('merges in environment settings, preferring flags and ignoring unrelated variables', () => {
     const env = { K3S_URL: 'https://10.0.0.11:6443', K3S_NODE_NAME: 'two', K3S_DEBUG: '', K3S_MINE: 'x' }
     expect(parseNodeSettings(node(['agent', '--node-name', 'one'], env))?.flags).toEqual({
       server: ['https://10.0.0.11:6443'],
@@ -57,28 +57,28 @@ describe('what k3s notes at its own Node', () => {
     ['flags of a newer k3s', ['--new', '--newer', 'a'], { new: ['true'], newer: ['a'] }],
     ['a flag without its value', ['--docker', '--log'], { docker: ['true'] }],
     ['a secret that k3s shows', ['-t=secret'], { token: ['********'] }],
-  ])('reads %s as k3s does', (_what, args, flags) => {
+  ])('parses %s the same way as k3s', (_what, args, flags) => {
     expect(parseNodeSettings(node(['server', ...args]))?.flags).toEqual(flags)
   })
 
-  it('leaves out the end of the command that k3s ignores', () => {
+  it('omits the trailing arguments that k3s ignores', () => {
     const args = ['server', '--debug', 'true', '--disable', 'traefik', '--token', '********']
     const read = parseNodeSettings(node(args), ['true', '--disable=traefik', '--token=x'])
     expect(read?.flags).toEqual({ debug: ['true'] })
   })
 
-  it('does not give an agent the variables that only servers read', () => {
+  it('ignores server-only variables on an agent node', () => {
     expect(parseNodeSettings(node(['agent'], { K3S_KUBECONFIG_MODE: '644' }))?.flags).toEqual({})
   })
 
-  it('has the second address and the pod ranges of a dual-stack Node', () => {
+  it('returns the second address and dual-stack flag of a dual-stack Node', () => {
     const dual = node(['agent'])
       .replace('"10.0.0.11"}', '"10.0.0.11"},{"type":"InternalIP","address":"fd00::11"}')
       .replace('"status"', '"spec":{"podCIDRs":["10.42.0.0/24","fd42::/64"]},"status"')
     expect(parseNodeSettings(dual)).toMatchObject({ ip: '10.0.0.11', secondIp: 'fd00::11', dualStack: true })
   })
 
-  it('is nothing where the Node is none of k3s', () => {
+  it('returns null for a Node without valid k3s annotations', () => {
     for (const text of [
       '',
       '{}',

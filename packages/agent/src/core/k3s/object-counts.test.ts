@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { atRest, countObjects, fewer, resourceOf } from './object-counts.ts'
 
-describe('the resource of a key', () => {
+describe('resourceOfKey', () => {
   it.each<[string, string | null]>([
     ['/registry/configmaps/kube-system/coredns', 'configmaps'],
     ['/registry/namespaces/default', 'namespaces'],
@@ -13,10 +13,10 @@ describe('the resource of a key', () => {
     ['/registry/k3s.cattle.io/addons', null],
     ['/bootstrap/0a1b2c', null],
     ['compact_rev_key', null],
-  ])('%s', (key, resource) => expect(resourceOf(key)).toBe(resource))
+  ])('derives the resource from the key %s', (key, resource) => expect(resourceOf(key)).toBe(resource))
 })
 
-it('counts by resource what does not end by itself', () => {
+it('counts objects by resource, excluding expiring ones', () => {
   const keys = [
     '/registry/secrets/a/1',
     '/registry/configmaps/a/1',
@@ -28,13 +28,13 @@ it('counts by resource what does not end by itself', () => {
   expect(countObjects(keys)).toEqual({ configmaps: 2, secrets: 1 })
 })
 
-it('names what is short with both numbers, and nothing else', () => {
+it('lists only resources that lost objects, with both counts', () => {
   expect(fewer({ configmaps: 12, secrets: 3, pods: 4 }, { configmaps: 11, secrets: 5 })).toEqual([
     'configmaps: 12 before, 11 now',
     'pods: 4 before, 0 now',
   ])
 })
 
-it('leaves out what controllers take away', () => {
+it('drops the counts of transient resources such as pods and leases', () => {
   expect(atRest({ configmaps: 1, leases: 4, pods: 2, 'services/endpoints': 1 })).toEqual({ configmaps: 1 })
 })

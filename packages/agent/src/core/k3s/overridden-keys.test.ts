@@ -3,7 +3,7 @@ import { overriddenKeys } from './overridden-keys.ts'
 
 const ours = { name: '50-drover.yaml', text: 'node-ip: 10.0.0.1\ndisable:\n  - traefik\n' }
 
-it('names the last later file that sets a key of ours', () => {
+it("names the last drop-in that overrides each of Drover's config keys", () => {
   const others = [
     { name: '99-last.yaml', text: 'disable+:\n- x\n' },
     { name: '60-mine.yaml', text: 'disable:\n- y\nnode-ip: 1.2.3.4\nprofile: x\n' },

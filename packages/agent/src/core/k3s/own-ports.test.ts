@@ -8,12 +8,12 @@ it.each([
   ['server', ['server', 'token-file'], ETCD],
   ['server', ['token-file'], []],
   ['agent', ['server'], []],
-] as const)('of a %s with %j: the ports of etcd are %j', (role, keys, etcd) => {
+] as const)('a k3s %s with config keys %j needs the etcd ports %j', (role, keys, etcd) => {
   expect(ownPorts(role, keys).filter((port) => port < 3000)).toEqual(etcd)
   expect(ownPorts(role, keys)).toContain(10250)
 })
 
-it('leaves out what the config moves elsewhere', () => {
+it('omits default ports that the config overrides', () => {
   expect(ownPorts('server', ['https-listen-port', 'lb-server-port'])).not.toContain(6443)
   expect(ownPorts('server', ['https-listen-port', 'lb-server-port'])).not.toContain(6444)
 })

@@ -1,22 +1,22 @@
 import { describe, expect, it } from 'vitest'
 import { doesNothing, hasOwnRules, withoutOwnRules } from './packet-rules.ts'
 
-describe('packet rules', () => {
+describe('k3s iptables rules', () => {
   const saved =
     '# made by kube-\n*nat\n:KUBE-SERVICES - [0:0]\n:MINE - [0:0]\n-A MINE -j ACCEPT\n-A POSTROUTING -m comment --comment "flanneld masq" -j FLANNEL-POSTRTG\n-A PREROUTING -j CNI-HOSTPORT-DNAT\nCOMMIT\n'
 
-  it('of k3s are taken out, all others stay', () => {
+  it("removes k3s's rules and keeps all others", () => {
     expect(hasOwnRules(saved)).toBe(true)
     expect(withoutOwnRules(saved)).toBe('# made by kube-\n*nat\n:MINE - [0:0]\n-A MINE -j ACCEPT\nCOMMIT\n')
     expect(hasOwnRules(withoutOwnRules(saved))).toBe(false)
   })
 })
 
-describe('a table of nftables', () => {
+describe('isNoopNftTable', () => {
   const idle =
     'table ip nat {\n\tchain PREROUTING {\n\t\ttype nat hook prerouting priority dstnat; policy accept;\n\t}\n}\n'
 
-  it('does nothing where its chains are empty and accept', () => {
+  it('is true when all chains are empty and have an accept policy', () => {
     expect(doesNothing(idle)).toBe(true)
     expect(doesNothing(`# Warning: managed by iptables-nft\n${idle}`)).toBe(true)
   })
@@ -26,5 +26,5 @@ describe('a table of nftables', () => {
     ['closed chain', idle.replace('policy accept', 'policy drop')],
     ['set', idle.replace('table ip nat {', 'table ip nat {\n\tset mine {\n\t\ttype ipv4_addr\n\t}')],
     ['no listing', ''],
-  ])('does something with a %s', (_name, listed) => expect(doesNothing(listed)).toBe(false))
+  ])('is false for a table with a %s', (_name, listed) => expect(doesNothing(listed)).toBe(false))
 })

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { ownPorts } from './own-ports.ts'
 import { versionSaid } from './release.ts'
 
-describe('a release', () => {
+describe('parseK3sVersionOutput', () => {
   it.each([
     ['k3s version v1.36.2+k3s1 (af977adf)\ngo version go1.26.8\n', 'v1.36.2+k3s1'],
     ['time="x" level=info msg="noise"\nk3s version v1.31.4-rc1+k3s1 (abc)\r\n', 'v1.31.4-rc1+k3s1'],
@@ -10,13 +10,13 @@ describe('a release', () => {
     ['k3s version dirty', null],
     ['<html>v1.36.2+k3s1</html>', null],
     ['', null],
-  ])('says its version as in %j', (output, version) => {
+  ])('extracts the k3s version, if any, from %j', (output, version) => {
     expect(versionSaid(output)).toBe(version)
   })
 })
 
-describe('ownPorts', () => {
-  it('leaves out what the settings move elsewhere', () => {
+describe('requiredK3sPorts', () => {
+  it("omits ports that the config overrides or the role doesn't use", () => {
     expect(ownPorts('server', [])).toContain(6443)
     expect(ownPorts('server', ['https-listen-port', 'lb-server-port'])).not.toContain(6443)
     expect(ownPorts('agent', ['lb-server-port'])).not.toContain(6444)

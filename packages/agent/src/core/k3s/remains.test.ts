@@ -7,7 +7,7 @@ const ELSEWHERE: Whereabouts = [
   ['/var/lib/rancher/k3s', '/data'],
 ]
 
-describe('mounts', () => {
+describe('k3sMounts', () => {
   const mounts = [
     '/',
     '/var/lib/rancher',
@@ -18,7 +18,7 @@ describe('mounts', () => {
     '/home',
   ]
 
-  it('of k3s are undone from the latest to the first', () => {
+  it("lists k3s's mounts from newest to oldest", () => {
     expect(ownMounts(mounts)).toEqual([
       '/run/netns/cni-1',
       '/var/lib/kubelet/pods/a/volumes/nfs',
@@ -26,7 +26,7 @@ describe('mounts', () => {
     ])
   })
 
-  it("of k3s are known where its folders are links, people's beside them are not taken for them", () => {
+  it("recognizes k3s's mounts behind symlinked folders, but not the user's mounts next to them", () => {
     const there = ['/data/kubelet/pods/a/volumes/nfs', '/data/kubelet/device-plugins', '/data/pods/mine']
     expect(ownMounts(there, ELSEWHERE)).toEqual(['/data/kubelet/pods/a/volumes/nfs'])
     expect(ownMounts(there)).toEqual([])
@@ -34,37 +34,37 @@ describe('mounts', () => {
   })
 
   it.each(['/var/lib/kubelet/pods', '/run/k3s', '/var/lib/kubelet/device-plugins'])(
-    'that people made for k3s are theirs: %s',
+    'excludes a mount that the user made for k3s: %s',
     (point) => expect(ownMounts([point])).toEqual([]),
   )
 })
 
-describe('k3sTree', () => {
+describe('k3sProcessTree', () => {
   const shim = { pid: 10, parent: 1, exe: '/var/lib/rancher/k3s/data/0a/bin/containerd-shim-runc-v2' }
   const pause = { pid: 11, parent: 10, exe: '/pause' }
   const app = { pid: 5, parent: 11, exe: '/usr/bin/app' }
 
-  it('holds shims with all below them, children before parents', () => {
+  it('includes containerd shims and their descendants, children before parents', () => {
     const pids = k3sTree([app, shim, pause, { pid: 2, parent: 1, exe: '/usr/bin/app' }])
     expect(pids.toSorted((a, b) => a - b)).toEqual([5, 10, 11])
     expect(pids.indexOf(5)).toBeLessThan(pids.indexOf(11))
     expect(pids.indexOf(11)).toBeLessThan(pids.indexOf(10))
   })
 
-  it('holds programs that the kernel names by where the data really is', () => {
+  it('includes processes whose executable is behind a symlinked data folder', () => {
     const elsewhere = { pid: 7, parent: 1, exe: '/data/data/0a/bin/containerd-shim-runc-v2' }
     expect(k3sTree([elsewhere], ELSEWHERE)).toEqual([7])
     expect(k3sTree([elsewhere])).toEqual([])
   })
 
-  it('leaves a k3s in a container alone, but not what its own pods run', () => {
+  it("excludes a containerized k3s, but includes processes in this k3s's pods", () => {
     const k3d = { pid: 8, parent: 1, exe: shim.exe, contained: true } as const
     const inPod = { pid: 9, parent: 11, exe: '/usr/local/bin/k3s', contained: true } as const
     expect(k3sTree([k3d, { pid: 12, parent: 8, exe: '/pause', contained: true }])).toEqual([])
     expect(k3sTree([shim, pause, inPod]).toSorted((a, b) => a - b)).toEqual([9, 10, 11])
   })
 
-  it("leaves another containerd's shims alone", () => {
+  it('excludes the shims of another containerd', () => {
     expect(
       k3sTree([
         { pid: 3, parent: 1, exe: '/usr/bin/containerd-shim-runc-v2' },

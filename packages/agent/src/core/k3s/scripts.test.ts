@@ -10,8 +10,8 @@ const SCRIPTS = {
   'k3s-agent-uninstall.sh': renderUninstall('agent'),
 }
 
-describe.each(Object.entries(SCRIPTS))('%s', (_name, text) => {
-  it('is POSIX sh and known as ours', () => {
+describe.each(Object.entries(SCRIPTS))('generated script %s', (_name, text) => {
+  it("is valid POSIX sh and carries Drover's header", () => {
     expect(spawnSync('sh', ['-n'], { input: text }).status).toBe(0)
     expect(text.startsWith(`#!/bin/sh\n${OURS}\n`)).toBe(true)
     expect(unitIsOurs(text)).toBe(true)
@@ -24,11 +24,11 @@ describe.each(Object.entries(SCRIPTS))('%s', (_name, text) => {
   })
 })
 
-describe('the unit', () => {
+describe('k3s systemd unit', () => {
   it.each([
     ['server', 'k3s server', 'k3s.service.env'],
     ['agent', 'k3s agent', 'k3s-agent.service.env'],
-  ] as const)('of a %s has the settings of k3s', (role, command, env) => {
+  ] as const)('has the standard k3s unit settings for the %s role', (role, command, env) => {
     const unit = renderUnit(role)
     expect(unit).toContain(`\nExecStart=/usr/local/bin/${command}\n`)
     expect(unit).toContain(`\nEnvironmentFile=-/etc/systemd/system/${env}\n`)
@@ -47,7 +47,7 @@ describe('the unit', () => {
     expect(unit).toContain("\nExecStartPost=/bin/sh -c 'touch /var/lib/drover/k3s-was-active'\n")
   })
 
-  it('of somebody else is not ours', () => {
+  it("doesn't treat a unit without Drover's header as managed", () => {
     expect(unitIsOurs('[Unit]\nDescription=Lightweight Kubernetes\n')).toBe(false)
   })
 })

@@ -17,7 +17,7 @@ const WAITING = [
   'Failed to test etcd connection: failed to get etcd status: rpc error: dial tcp 127.0.0.1:2379: connect: connection refused',
 ]
 
-describe('startFault', () => {
+describe('findStartFault', () => {
   it.each([
     [
       'k3s.token',
@@ -81,7 +81,7 @@ describe('startFault', () => {
       'E1121 15:11:38.147452    1921 kubelet.go:1649] "Failed to start ContainerManager" err="invalid kernel flag: kernel/panic, expected value: 10, actual value: 0"',
     ],
     ['k3s.port', line('fatal', 'starting kubernetes: listen tcp :6443: bind: address already in use')],
-  ] as const)('believes %s at once where k3s says so itself', (code, fatal) => {
+  ] as const)('reports %s after a single unambiguous log line', (code, fatal) => {
     expect(startFault([...NOISE, fatal])).toMatchObject({ code, line: fatal })
   })
 
@@ -119,12 +119,12 @@ describe('startFault', () => {
       ),
     ],
     ['k3s.start', line('fatal', 'starting kubernetes: something new')],
-  ] as const)('believes %s only when it comes again and again', (code, vague) => {
+  ] as const)('reports %s only after an ambiguous log line repeats', (code, vague) => {
     expect(startFault([vague, ...NOISE, vague])).toBeNull()
     expect(startFault([vague, ...NOISE, vague, vague])).toMatchObject({ code })
   })
 
-  it('believes that k3s ended with a part of it once that happened twice', () => {
+  it('reports a component shutdown only after it happened twice', () => {
     const ended = line('error', String.raw`Shutdown request received: \"flannel exited: no such device\"`)
     expect(startFault([...NOISE, ended])).toBeNull()
     expect(startFault([ended, ...NOISE, ended])).toMatchObject({ code: 'k3s.start' })
@@ -134,7 +134,7 @@ describe('startFault', () => {
     expect(lastSaid([ended])).toBe('Shutdown request received: "flannel exited: no such device"')
   })
 
-  it('says nothing of a log that only waits', () => {
+  it('reports no fault while k3s is only waiting', () => {
     expect(
       startFault([
         ...NOISE,
@@ -152,7 +152,7 @@ describe('startFault', () => {
     ).toBeNull()
   })
 
-  it('names the settings that differ', () => {
+  it('names the settings that differ between servers', () => {
     const warned = ['disable-helm-controller', 'ClusterIPRange.IP.slice[13]', 'disable-helm-controller'].map(
       (flag) => line('warning', `critical configuration mismatched: ${flag}`),
     )
@@ -165,7 +165,7 @@ describe('startFault', () => {
     )
   })
 
-  it('believes that a join failed once that happened twice', () => {
+  it('reports a failed etcd join only after it happened twice', () => {
     const failed = line(
       'error',
       String.raw`Shutdown request received: \"etcd cluster join failed: rpc error: code = Unavailable\"`,
@@ -178,8 +178,8 @@ describe('startFault', () => {
   })
 })
 
-describe('lastSaid', () => {
-  it('is the last message, cut to 200 characters', () => {
+describe('lastLogMessage', () => {
+  it('returns the last log message, truncated to 200 characters', () => {
     expect(lastSaid([...NOISE, 'I1121 without a message'])).toBe(
       'Cluster CA certificate is not trusted by the host CA bundle',
     )

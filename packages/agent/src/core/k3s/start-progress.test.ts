@@ -14,7 +14,7 @@ const NOISE = [
   'I1121 without a message',
 ]
 
-describe('how far a start of k3s is', () => {
+describe('k3s startup progress', () => {
   it.each([
     [
       'Waiting for other members to finish joining etcd cluster: etcdserver: too many learner members in cluster',
@@ -44,11 +44,11 @@ describe('how far a start of k3s is', () => {
     ['Starting etcd for new cluster, cluster-reset=false', 'starting etcd'],
     ['ETCD server is now running', 'waiting for its API server'],
     ['Importing images from /var/lib/rancher/k3s/agent/images/a.tar.zst', 'importing images'],
-  ])('%s', (text, words) => {
+  ])('describes the stage for the log line: %s', (text, words) => {
     expect(startProgress([line('Adding member two'), line(text), ...NOISE])).toBe(words)
   })
 
-  it('is not told by lines that only k3s understands', () => {
+  it('reports no stage for uninformative log lines', () => {
     expect(startProgress(NOISE)).toBe('')
     expect(withProgress('k3s is starting', NOISE)).toBe('k3s is starting')
     expect(withProgress('k3s is starting', [line('Adding member two')])).toBe('k3s is starting: joining etcd')

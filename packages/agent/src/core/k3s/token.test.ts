@@ -3,7 +3,7 @@ import { bareToken, caOf, wholeToken, withServerToken } from './token.ts'
 
 const [CA, OTHER] = ['a'.repeat(64), 'b'.repeat(64)]
 
-it('names the CA, once, and another one in its place', () => {
+it('adds, replaces and removes the CA hash of a token', () => {
   const whole = wholeToken('secret\n', 'node', CA)
   expect(whole).toBe(`K10${CA}::node:secret\n`)
   expect(caOf(whole)).toBe(CA)
@@ -12,13 +12,13 @@ it('names the CA, once, and another one in its place', () => {
 })
 
 it.each(['secret', `K10${'a'.repeat(63)}::node:secret`, `K10${CA}::somebody:secret`, ''])(
-  'leaves %j as it is',
+  'leaves %j unchanged because it has no valid secure prefix',
   (token) => {
     expect([bareToken(token), caOf(token)]).toEqual([token, null])
   },
 )
 
-it("puts another token into k3s's list, as CSV, and leaves the agents' one", () => {
+it("replaces the server token in k3s's passwd CSV and keeps the agent token", () => {
   const list = 'a1,node,node,k3s:agent\n"o,ld",server,server,k3s:server\n'
   expect(withServerToken(list, '$&new')).toBe('a1,node,node,k3s:agent\n$&new,server,server,k3s:server\n')
   expect(withServerToken(list, 'o,ld')).toBe(list)

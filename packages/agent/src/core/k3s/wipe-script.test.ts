@@ -49,13 +49,13 @@ const OWN = [
 ]
 
 describe('wipe', () => {
-  it('removes the data folder whole', () => {
+  it('removes the entire data folder', () => {
     put(...OWN.map((name) => `k3s/${name}`), 'k3s/anything')
     expect(run('wipe "$DATA"')).toMatchObject({ status: 0, stdout: '', stderr: '' })
     expect(existsSync(`${held.root}/k3s`)).toBe(false)
   })
 
-  it('takes only what k3s wrote from where a link leads', () => {
+  it("removes only k3s's files from a symlinked data folder", () => {
     const mine = ['disk/data/photos/1', 'disk/server/notes', 'disk/todo', 'disk/with space/x']
     put(...OWN.map((name) => `disk/${name}`), ...mine)
     link('k3s', 'disk')
@@ -64,7 +64,7 @@ describe('wipe', () => {
     expect(lstatSync(`${held.root}/k3s`).isSymbolicLink()).toBe(true)
   })
 
-  it('follows links at folders of k3s below, also one that a restore renamed, and no others', () => {
+  it('follows symlinks only at known k3s folders, including one renamed by a restore', () => {
     put('ssd/etcd/member/wal', 'ssd/mine', 'old/state.db', 'home/server/db/state.db', 'k3s/server/token')
     link('k3s/server/db', 'ssd')
     link('k3s/server/db.before-2', 'old')
@@ -82,7 +82,7 @@ describe('wipe', () => {
 })
 
 describe('refuse_misled', () => {
-  it.each(['/', '/home', '/etc'])('ends the script where a folder of k3s leads to %s', (to) => {
+  it.each(['/', '/home', '/etc'])('exits when a k3s folder is a symlink to %s', (to) => {
     link('k3s', to)
     expect(run('refuse_misled; echo on')).toMatchObject({
       status: 1,
@@ -91,7 +91,7 @@ describe('refuse_misled', () => {
     })
   })
 
-  it('lets a link to a folder of its own pass', () => {
+  it('accepts a symlink to a dedicated folder', () => {
     put('disk/x')
     link('k3s', 'disk')
     expect(run('refuse_misled; echo on')).toMatchObject({ status: 0, stdout: 'on\n', stderr: '' })

@@ -54,17 +54,17 @@ const OTHERS: readonly (readonly [component: string, text: string])[] = [
 const named = (writer: Writer, text: string): string =>
   componentsOf({ at: 0, writer, text })?.join(' ') ?? 'none'
 
-describe('componentsOf', () => {
-  it.each([...SERVER, ...OTHERS])('%s: %s', (component, text) => {
+describe('logComponentsOf', () => {
+  it.each([...SERVER, ...OTHERS])('attributes a line to %s: %s', (component, text) => {
     expect(named('server', text)).toBe(component)
   })
 
-  it('knows that an agent has no other component that writes as the kubelet does', () => {
+  it('attributes unknown klog lines on an agent node to the kubelet', () => {
     const text = 'I1121 09:40:00.944340     103 shared_informer.go:402] "Waiting for caches to sync"'
     expect(named('agent', text)).toBe('kubelet')
   })
 
-  it('gives to k3s what systemd says of its unit', () => {
+  it("attributes systemd's messages about the unit to k3s", () => {
     expect(named('systemd', 'k3s.service: Main process exited, code=exited, status=1/FAILURE')).toBe('k3s')
   })
 })

@@ -4,8 +4,8 @@ import { readEntry } from './journal-entry.ts'
 const entry = (fields: object): string =>
   JSON.stringify({ __REALTIME_TIMESTAMP: '1795253901535538', _SYSTEMD_UNIT: 'k3s.service', ...fields })
 
-describe('readEntry', () => {
-  it('tells when, who and what', () => {
+describe('parseJournalEntry', () => {
+  it('parses the timestamp, writer and text of a journal entry', () => {
     expect(readEntry(entry({ MESSAGE: 'one', SYSLOG_IDENTIFIER: 'k3s' }))).toEqual({
       at: 1795253901535,
       writer: 'server',
@@ -17,17 +17,17 @@ describe('readEntry', () => {
     ['agent', { _SYSTEMD_UNIT: 'k3s-agent.service', SYSLOG_IDENTIFIER: 'k3s' }],
     ['systemd', { _SYSTEMD_UNIT: 'init.scope', SYSLOG_IDENTIFIER: 'systemd' }],
     ['journal', { _SYSTEMD_UNIT: 'systemd-journald.service', SYSLOG_IDENTIFIER: 'systemd-journald' }],
-  ])('knows the writer %s', (writer, fields) => {
+  ])('identifies the writer %s', (writer, fields) => {
     expect(readEntry(entry({ MESSAGE: 'one', ...fields }))?.writer).toBe(writer)
   })
 
-  it('reads what journalctl gives as bytes', () => {
+  it('decodes a message that journalctl prints as a byte array', () => {
     expect(readEntry(entry({ MESSAGE: [...Buffer.from('\u001b[31mrød')] }))?.text).toBe('\u001b[31mrød')
     expect(readEntry(entry({ MESSAGE: [0x61, 0xff] }))?.text).toBe('a\u00ff')
   })
 
   it.each(['', 'no JSON', '7', 'null', entry({}), '{"MESSAGE":"without a time"}'])(
-    'takes nothing from %j',
+    'returns null for the invalid entry %j',
     (line) => {
       expect(readEntry(line)).toBeNull()
     },

@@ -20,7 +20,7 @@ const sifted = (component: LogComponent) =>
     .toSorted((a, b) => a.at - b.at)
     .map(({ at, kind }) => `${String(at)} ${kind}`)
 
-it('picks out a component with all its lines, what may be of it, and where lines are missing', () => {
+it("returns a component's lines with their continuations, possible matches and journal gaps", () => {
   expect(sifted('kubelet')).toEqual(['0 sure', '1 sure', '2 sure', '4 maybe', '9 gap'])
   expect(sifted('k3s')).toEqual(['3 sure', '9 gap'])
   expect(sifted('etcd')).toEqual(['5 sure', '9 gap'])

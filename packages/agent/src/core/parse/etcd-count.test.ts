@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { parseEtcdCount } from './etcd-count.ts'
 
-it('reads a count and its revision; the gateway leaves out what is zero', () => {
+it('parses the key count and revision, treating an omitted count as zero', () => {
   expect(
     parseEtcdCount(
       '{"header":{"cluster_id":"1","member_id":"2","revision":"645","raft_term":"2"},"count":"312"}',
@@ -15,6 +15,6 @@ it.each([
   ['a number that none of ours holds', '{"header":{"revision":"9007199254740993"}}'],
   ['a refusal', '{"code":14,"message":"etcdserver: no leader"}'],
   ['nothing', ''],
-])('is null for %s', (_name, text) => {
+])('returns null for an etcd count response with %s', (_name, text) => {
   expect(parseEtcdCount(text)).toBeNull()
 })

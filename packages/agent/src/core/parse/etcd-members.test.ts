@@ -24,7 +24,7 @@ const ONE = {
   learner: false,
 }
 
-it('reads voters and learners in one order, whichever order they come in', () => {
+it('returns voters and learners in a stable order', () => {
   const wanted = [
     ONE,
     { id: '14335973555231798580', name: 'two-f4edddc2', peer: 'https://10.0.0.12:2380', learner: true },
@@ -33,7 +33,7 @@ it('reads voters and learners in one order, whichever order they come in', () =>
   expect(parseEtcdMembers(list(two, one))).toEqual(wanted)
 })
 
-it('reads a learner that was added and never started', () => {
+it('parses a learner that was added but never started', () => {
   expect(parseEtcdMembers(list({ ID: '5', peerURLs: ['https://[fd00::12]:2380'], isLearner: true }))).toEqual(
     [{ id: '5', name: '', peer: 'https://[fd00::12]:2380', learner: true }],
   )
@@ -50,11 +50,11 @@ it.each([
   ['a refusal', '{"code":14,"message":"etcdserver: rpc not supported for learner"}'],
   ['an answer that was cut', list(one, two).slice(0, 200)],
   ['nothing', ''],
-])('is null for %s', (_name, text) => {
+])('returns null for an etcd member list response with %s', (_name, text) => {
   expect(parseEtcdMembers(text)).toBeNull()
 })
 
-it('lets nothing through that would make the whole message refused', () => {
+it('truncates and sanitizes member names so that the host report stays valid', () => {
   const members = parseEtcdMembers(
     list(
       { ...one, name: `${'n'.repeat(299)}\u{1F600}`, peerURLs: [`https://${'x'.repeat(400)}`] },

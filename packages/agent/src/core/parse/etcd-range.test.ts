@@ -16,4 +16,4 @@ it.each<[string, string, ReturnType<typeof parseEtcdRange>]>([
     { count: 0, madeAt: null },
   ],
   ['no JSON', 'Not Found', null],
-])('reads %s', (_what, text, range) => expect(parseEtcdRange(text)).toEqual(range))
+])('handles an etcd range response with %s', (_what, text, range) => expect(parseEtcdRange(text)).toEqual(range))

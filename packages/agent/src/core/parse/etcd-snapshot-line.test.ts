@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { parseSnapshotLine } from './etcd-snapshot-line.ts'
 
-it('reads a piece, whatever else is said of it', () => {
+it('parses a snapshot chunk and ignores extra fields', () => {
   expect(parseSnapshotLine('{"result":{"blob":"AAEC"}}')).toEqual({ is: 'piece', base64: 'AAEC' })
   expect(parseSnapshotLine('{"result":{"remaining_bytes":"0","blob":"AAEC","version":"3.6.12"}}')).toEqual({
     is: 'piece',
@@ -10,7 +10,7 @@ it('reads a piece, whatever else is said of it', () => {
   expect(parseSnapshotLine('{"result":{}}')).toEqual({ is: 'piece', base64: '' })
 })
 
-it('gives the words of a refusal, and those of any other line', () => {
+it('returns an error for an etcd error line or an unrecognized line', () => {
   const words = 'etcdserver: request is not allowed'
   expect(
     parseSnapshotLine(

@@ -29,14 +29,14 @@ const WHOLE = {
   space: { used: 692_224, disk: 876_544, quota: 2_147_483_648, full: [] },
 }
 
-it('reads a voter, with its id to the last digit', () => {
+it("parses a voter's status without rounding its 64-bit ID", () => {
   expect(parseEtcdStatus(status())).toEqual(WHOLE)
   expect(parseEtcdStatus(status({ header: { ...header, member_id: '18446744073709551615' } }))).toMatchObject(
     { id: '18446744073709551615' },
   )
 })
 
-it('reads a learner', () => {
+it("parses a learner's status", () => {
   expect(parseEtcdStatus(status({ isLearner: true, leader: '8245645759233721186' }))).toEqual({
     ...WHOLE,
     learner: true,
@@ -44,14 +44,14 @@ it('reads a learner', () => {
   })
 })
 
-it.each(['0', undefined])('knows that there is no leader where it is %j', (leader) => {
+it.each(['0', undefined])('reports no leader when the leader field is %j', (leader) => {
   expect(parseEtcdStatus(status({ leader, errors: ['etcdserver: no leader'] }))).toEqual({
     ...WHOLE,
     leader: null,
   })
 })
 
-it('reads which members have no more room, where that is all that is wrong', () => {
+it('lists members with a NOSPACE alarm only when there is no other error', () => {
   const alarm = 'memberID:11757004636526054976 alarm:NOSPACE '
   const fullIn = (...errors: readonly string[]): unknown => parseEtcdStatus(status({ errors }))?.space.full
   expect(fullIn(alarm, 'memberID:8245645759233721186 alarm:NOSPACE ')).toEqual([
@@ -62,7 +62,7 @@ it('reads which members have no more room, where that is all that is wrong', () 
   expect(fullIn(alarm, 'etcdserver: no leader')).toEqual([])
 })
 
-it('knows no limit of an etcd that does not tell it', () => {
+it("returns a null quota when etcd doesn't report one", () => {
   expect(parseEtcdStatus(status({ dbSizeQuota: undefined }))?.space.quota).toBeNull()
 })
 
@@ -80,6 +80,6 @@ it.each([
   ['a refusal', '{"code":14,"message":"etcdserver: no leader"}'],
   ['no JSON', 'Unauthorized'],
   ['nothing', ''],
-])('is null for %s', (_name, text) => {
+])('returns null for an etcd status response with %s', (_name, text) => {
   expect(parseEtcdStatus(text)).toBeNull()
 })

@@ -15,6 +15,6 @@ it.each([
   ['level=fatal msg=short rest', 'short'],
   ['level=fatal error=x', 'level=fatal error=x'],
   [`level=fatal msg="${'a'.repeat(900)}"`, 'a'.repeat(400)],
-])('of %j is %j', (text, expected) => {
+])('the last fatal message in %j is %j', (text, expected) => {
   expect(lastFatalLine(text)).toBe(expected)
 })

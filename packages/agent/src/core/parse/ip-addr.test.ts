@@ -6,7 +6,7 @@ const fixture = (name: string): string =>
   readFileSync(new URL(`../../../../../test/fixtures/hosts/${name}`, import.meta.url), 'utf8')
 
 describe('parseIpAddr', () => {
-  it('reads a Debian host with k3s on it', () => {
+  it('parses the interfaces of a Debian host that runs k3s', () => {
     const links = parseIpAddr(fixture('debian-12-k3s/ip-addr.json'))
     expect(links.map(({ name, kind, state, loopback }) => [name, kind, state, loopback])).toEqual([
       ['lo', null, 'unknown', true],
@@ -17,7 +17,7 @@ describe('parseIpAddr', () => {
     expect(links[2]?.addresses).toEqual([{ iface: 'flannel.1', ip: '10.42.0.0', prefix: 32, dynamic: false }])
   })
 
-  it('knows members, tunnels and addresses that DHCP gave, and leaves out addresses that are not usable', () => {
+  it('recognizes bond members, tunnels and DHCP addresses, and omits unusable addresses', () => {
     const links = parseIpAddr(fixture('ubuntu-24.04-bond/ip-addr.json'))
     const named = Object.fromEntries(links.map((link) => [link.name, link]))
     expect(Object.keys(named)).toEqual([
@@ -37,7 +37,7 @@ describe('parseIpAddr', () => {
     expect(named['wg0']).toMatchObject({ mac: '', kind: 'wireguard', pointToPoint: true })
   })
 
-  it.each(['', ' \n', '[]'])('takes %j for a host without links', (text) => {
+  it.each(['', ' \n', '[]'])('parses %j as a host without interfaces', (text) => {
     expect(parseIpAddr(text)).toEqual([])
   })
 
@@ -46,7 +46,7 @@ describe('parseIpAddr', () => {
     ['{}', /expected array/],
     ['[1]', /expected object/],
     ['Object "addr" is unknown', /JSON/],
-  ])('throws at %j', (text, reason) => {
+  ])('throws on the invalid output %j', (text, reason) => {
     expect(() => parseIpAddr(text)).toThrow(reason)
   })
 })

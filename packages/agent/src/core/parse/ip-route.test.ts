@@ -6,7 +6,7 @@ const fixture = (name: string): string =>
   readFileSync(new URL(`../../../../../test/fixtures/hosts/${name}`, import.meta.url), 'utf8')
 
 describe('parseIpRoute', () => {
-  it('reads unicast routes outside the local table', () => {
+  it('parses unicast routes and skips the local table', () => {
     const routes = parseIpRoute(fixture('debian-12-k3s/ip-4-route.json'), 4)
     expect(routes.map((route) => route.line)).toEqual([
       'default via 192.168.20.1 dev host0 proto static',
@@ -28,14 +28,14 @@ describe('parseIpRoute', () => {
     ).toEqual([['fe80::/64', 256]])
   })
 
-  it('names other tables by number and marks what is down', () => {
+  it('identifies other routing tables by number and flags routes that are down', () => {
     const routes = parseIpRoute(fixture('ubuntu-24.04-bond/ip-4-route.json'), 4)
     expect(routes.find((route) => route.dst === '100.64.0.0/10')?.table).toBe('52')
     expect(routes.find((route) => route.dev === 'docker0')?.alive).toBe(false)
     expect(routes.some((route) => route.dst === '192.0.2.0/24')).toBe(false)
   })
 
-  it('takes the first living hop of equal-cost paths, and a gateway of the other family', () => {
+  it('picks the first live hop of equal-cost paths, even with a gateway in the other IP family', () => {
     const hops = [
       { gateway: '10.0.0.1', dev: 'eth0', flags: ['dead', 'linkdown'] },
       { via: { family: 'inet6', host: 'fe80::1' }, dev: 'eth1', flags: [] },
@@ -57,7 +57,7 @@ describe('parseRouteGet', () => {
     ['[{"dst":"1.1.1.1","dev":"wg0","table":51820}]', { dev: 'wg0', table: '51820' }],
     ['[]', null],
     ['RTNETLINK answers: Network is unreachable', null],
-  ])('reads %j', (text, expected) => {
+  ])('parses the `ip route get` output %j', (text, expected) => {
     expect(parseRouteGet(text)).toEqual(expected)
   })
 })

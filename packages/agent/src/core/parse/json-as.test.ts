@@ -4,7 +4,7 @@ import { jsonAs, parseJson } from './json-as.ts'
 
 const schema = z.object({ a: z.int() })
 
-it('gives what has the form, and null for everything else', () => {
+it('returns JSON that matches the schema, and null otherwise', () => {
   expect(jsonAs(schema, '{"a":1}')).toEqual({ a: 1 })
   expect(['', '{', 'null', '[]', '{"a":"1"}'].map((text) => jsonAs(schema, text))).toEqual([
     null,

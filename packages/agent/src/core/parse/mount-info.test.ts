@@ -14,15 +14,15 @@ it.each([
   ['/var/lib/rancher', { point: '/var/lib/rancher', filesystem: 'xfs' }],
   ['/var/lib/rancherous', { point: '/', filesystem: 'ext4' }],
   ['/mnt/a b/c', { point: '/mnt/a b', filesystem: 'nfs4' }],
-])('%s', (path, expected) => {
+])('finds the mount that contains %s', (path, expected) => {
   expect(mountOf(INFO, path)).toMatchObject(expected)
 })
 
-it('has the options of the mount and of what is mounted', () => {
+it('includes both mount options and superblock options', () => {
   const info = '50 22 0:60 / /usr ro,relatime shared:1 - ext4 /dev/vda2 rw,noexec\n'
   expect(mountOf(info, '/usr/local/bin')?.options).toEqual(['ro', 'relatime', 'rw', 'noexec'])
 })
 
-it('is null where nothing is known', () => {
+it('returns null for an empty mountinfo', () => {
   expect(mountOf('', '/')).toBeNull()
 })

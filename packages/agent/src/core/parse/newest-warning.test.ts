@@ -11,7 +11,7 @@ const event = (at: number, reason: string, rest = ''): object => ({
 const told = (...items: readonly object[]): string | null => newestWarning(JSON.stringify({ items }))
 const FAILED = event(99, 'ApplyManifestFailed', ' failed: the server could not find the requested resource')
 
-it('is why the last try failed', () => {
+it("returns the error of a manifest's last apply attempt, or null if it succeeded", () => {
   const why = 'the server could not find the requested resource'
   expect(told(event(98, 'AppliedManifest'), FAILED, event(100, 'ApplyingManifest'))).toBe(why)
   expect(told(FAILED, event(101, 'AppliedManifest'))).toBeNull()

@@ -8,7 +8,7 @@ const columns = ['Name', 'Status', 'Roles', 'Age', 'Version', 'Internal-IP', 'Ex
 const row = (...cells: unknown[]): object => ({ cells, object: null })
 const READY = { name: 'one', ready: true, cordoned: false, version: 'v1.36.2+k3s1', ip: '10.0.0.11' }
 
-it('reads the short table', () => {
+it('parses Nodes from a Table response', () => {
   const rows = [
     row('one', 'Ready', 'control-plane', '5m', 'v1.36.2+k3s1', '10.0.0.11', '<none>'),
     row('two', 'NotReady,SchedulingDisabled', '<none>', '5m', 'v1.36.2+k3s1', '10.0.0.12', '<none>'),
@@ -21,7 +21,7 @@ it('reads the short table', () => {
   ])
 })
 
-it('reads the whole list', () => {
+it('parses Nodes from a full NodeList', () => {
   const one = {
     metadata: { name: 'one', labels: {} },
     spec: { podCIDR: '10.42.0.0/24' },
@@ -52,13 +52,13 @@ it('reads the whole list', () => {
 })
 
 it.each(['', 'Unauthorized', '[]', '{"kind":"Status","code":403}', '{"items":[{}]}'])(
-  'is null for %j',
+  'returns null for the invalid Node list %j',
   (text) => {
     expect(parseNodeList(text)).toBeNull()
   },
 )
 
-it('lets nothing through that would make the whole message refused', () => {
+it('drops or sanitizes Node values that would invalidate the report', () => {
   const rows = [
     row('one', 'Ready', '', '', `${'v'.repeat(63)}\u{1F600}`, '10.0.0.11'),
     row('x'.repeat(254), 'Ready'),

@@ -29,4 +29,4 @@ it.each([
   [pod({ reason: 'Evicted', message: 'the node was low on memory' }), 'Evicted: the node was low on memory'],
   [pod({}), null],
   ['ok', null],
-])('%s', (text, reason) => expect(podReason(text)).toBe(reason))
+])('derives the not-ready reason from the pod %s', (text, reason) => expect(podReason(text)).toBe(reason))

@@ -8,7 +8,7 @@ eth9	00002B0A	00000000	0001	0	0	2031130	0000FFFF	0	0	0
 `
 
 describe('parseProcRoute', () => {
-  it('reads interface, network, mask and metric, and leaves the heading out', () => {
+  it("parses each route's interface, network, mask and metric, and skips the header", () => {
     expect(parseProcRoute(TABLE)).toEqual([
       { iface: 'eth0', base: 0, mask: 0, metric: 100 },
       { iface: '*', base: 0, mask: 0, metric: 5 },
@@ -16,7 +16,7 @@ describe('parseProcRoute', () => {
     ])
   })
 
-  it.each(['', '\n', 'eth0 00000000', 'eth0\tx\t0\t0\t0\t0\t0\ty'])('finds nothing in %j', (text) =>
+  it.each(['', '\n', 'eth0 00000000', 'eth0\tx\t0\t0\t0\t0\t0\ty'])('finds no routes in %j', (text) =>
     expect(parseProcRoute(text)).toEqual([]),
   )
 })

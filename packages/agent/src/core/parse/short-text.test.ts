@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { shortText } from './short-text.ts'
 
-it('cuts, and leaves no half of a character behind', () => {
+it('truncates text and replaces a split surrogate pair', () => {
   expect([
     shortText('abc', 2),
     shortText('abc', 3),

@@ -6,7 +6,7 @@ const node = (name: string, ...conditions: readonly (readonly [type: string, sta
   status: { conditions: conditions.map(([type, status]) => ({ type, status })) },
 })
 
-it('tells what k3s says of the vote of each server', () => {
+it('returns the EtcdIsVoter condition of each Node that has one', () => {
   const items = [
     node('one', ['Ready', 'True'], ['EtcdIsVoter', 'True']),
     node('two', ['EtcdIsVoter', 'False']),
@@ -19,6 +19,6 @@ it('tells what k3s says of the vote of each server', () => {
   ])
 })
 
-it.each(['', '{}', '{"items":[{}]}'])('tells nothing where there is no list of Nodes: %s', (text) =>
+it.each(['', '{}', '{"items":[{}]}'])('returns no voter conditions for the invalid Node list %s', (text) =>
   expect(parseVoterConditions(text).size).toBe(0),
 )

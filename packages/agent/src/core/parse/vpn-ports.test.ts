@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { parseVpnPorts } from './vpn-ports.ts'
 
-it('has the port of each tunnel that listens at a fixed one', () => {
+it('returns the port of each VPN tunnel that listens on a fixed port', () => {
   expect([...parseVpnPorts('wg0\t51820\nwg1\t0\n', '')]).toEqual([
     ['wg0', 51_820],
     ['tailscale0', 41_641],

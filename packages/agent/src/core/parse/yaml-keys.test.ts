@@ -2,7 +2,7 @@ import { renderConfig } from '@drover/protocol'
 import { expect, it } from 'vitest'
 import { yamlTopKeys } from './yaml-keys.ts'
 
-it('reads the keys at the left margin, in any of their forms', () => {
+it('finds plain, quoted and appending top-level YAML keys', () => {
   const text = `# node-ip: commented
 node-ip: 10.0.0.1
 "disable":
@@ -25,7 +25,7 @@ url:http://no-space
   ])
 })
 
-it('reads every key that Drover writes', () => {
+it('finds every key in a config file rendered by Drover', () => {
   const config = {
     'node-name': 'one',
     disable: ['traefik', 'a: b'],

@@ -8,7 +8,7 @@ const ours: ProcRoute = { iface: ROUTE.link, base: 0, mask: 0, metric: ROUTE.met
 const services: ProcRoute = { iface: 'eth0', base: 0x0a2b_0000, mask: 0xffff_0000, metric: ROUTE.metric }
 const real: ProcRoute = { iface: 'eth0', base: 0, mask: 0, metric: 1024 }
 
-describe('routeFault', () => {
+describe('findRouteFault', () => {
   it.each<[string, readonly ProcRoute[], ReturnType<typeof routeFault>]>([
     ['both there', [ours, services], null],
     ['a real one beside them', [ours, services, real], 'not-needed'],
@@ -17,7 +17,7 @@ describe('routeFault', () => {
     ['nothing', [], 'gone'],
     ['the service route gone', [ours], 'service-route-gone'],
     ['the service route on another link', [ours, { ...services, iface: 'eth1' }], 'service-route-gone'],
-  ])('with %s', (_name, routes, fault) => {
+  ])("checks Drover's dummy routes with %s", (_name, routes, fault) => {
     expect(routeFault(routes, kept)).toBe(fault)
     expect(routeFault(routes, null)).toBeNull()
   })

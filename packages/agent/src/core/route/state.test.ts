@@ -13,7 +13,7 @@ const route = (iface: string, more: Partial<ProcRoute> = {}): ProcRoute => ({
 const lan = route('eth0', { base: 0x0a00_0000, mask: 0xffff_ff00 })
 const ours = route(ROUTE.link, { metric: ROUTE.metric })
 
-describe('routeState', () => {
+describe('defaultRouteState', () => {
   it.each<[string, readonly ProcRoute[], string]>([
     ['none where only networks are', [lan], 'none'],
     ['ours', [lan, ours], 'ours'],
@@ -21,10 +21,10 @@ describe('routeState', () => {
     ['real beside ours, whatever the metrics', [ours, route('eth0', { metric: 4_000_000_000 })], 'real'],
     ['real through a tunnel', [route('wg0')], 'real'],
     ['real where it refuses', [route('*')], 'real'],
-  ])('is %s', (_name, routes, state) => expect(routeState(routes)).toBe(state))
+  ])('classifies the default route as %s', (_name, routes, state) => expect(routeState(routes)).toBe(state))
 })
 
-describe('takenBy', () => {
+describe('findConflictingRoute', () => {
   const doc = 0xcb00_7100
   it.each<[string, ProcRoute, string | null]>([
     ['the whole network', route('eth0', { base: doc, mask: 0xffff_ff00 }), '203.0.113.0/24 dev eth0'],
@@ -36,10 +36,10 @@ describe('takenBy', () => {
     ['a neighbour', route('eth0', { base: doc, mask: 0xffff_ff80 }), null],
     ['our own link', route(ROUTE.link, { base: doc + 254, mask: 0xffff_fffe }), null],
     ['a default route', route('eth0'), null],
-  ])('judges %s', (_name, one, said) => expect(takenBy([lan, one])).toBe(said))
+  ])('checks for a conflict with a route for %s', (_name, one, said) => expect(takenBy([lan, one])).toBe(said))
 })
 
-it('knows its service route by the metric', () => {
+it("recognizes Drover's service route by its metric", () => {
   const services = route('eth0', { base: 0x0a2b_0000, mask: 0xffff_0000, metric: ROUTE.metric })
   expect([services, lan, ours].map(isOurServiceRoute)).toEqual([true, false, false])
   expect(cidrOf(services)).toBe('10.43.0.0/16')

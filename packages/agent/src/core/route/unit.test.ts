@@ -16,15 +16,15 @@ const condition = (table: string): number | null => {
   }).status
 }
 
-describe('the unit of the made routes', () => {
-  it('is known as ours and says what it was written for', () => {
+describe('dummy route unit', () => {
+  it("carries Drover's header and parses back to the same service route", () => {
     expect(unitIsOurs(text)).toBe(true)
     expect(readRouteUnit(text)).toEqual(wanted)
     expect(readRouteUnit(text.replace('# Written by Drover', '# By hand'))).toBeNull()
     expect(readRouteUnit('')).toBeNull()
   })
 
-  it('comes before k3s, and asks no shell', () => {
+  it('starts before k3s and uses no shell', () => {
     expect(text).toContain('\nBefore=k3s.service k3s-agent.service\n')
     const programs = text.split('\n').flatMap((line) => /^Exec\w+=-?(\S+)/.exec(line)?.[1] ?? [])
     expect(new Set(programs)).toEqual(new Set(['awk', 'ip']))
@@ -36,5 +36,5 @@ describe('the unit of the made routes', () => {
     ['half of all addresses, as a tunnel may have', 'wg0\t00000000\t00000000\t0001\t0\t0\t0\t00000080\n', 0],
     ['one of the host', 'eth0\t00000000\t0100000A\t0003\t0\t0\t1024\t00000000\n', 1],
     ['one that refuses', '*\t00000000\t00000000\t0001\t0\t0\t0\t00000000\n', 1],
-  ])('with %s its condition answers so', (_name, table, code) => expect(condition(table)).toBe(code))
+  ])('runs only without a real default route, given %s', (_name, table, code) => expect(condition(table)).toBe(code))
 })

@@ -28,12 +28,12 @@ afterEach(() => {
   vi.useRealTimers()
 })
 
-describe('due', () => {
-  it('waits for the first planned time after it was ordered', () => {
+describe('findDueJobs', () => {
+  it('waits for the first planned time after the schedule was installed', () => {
     expect(due({ ...BASE, since: at('21T12:30') })).toEqual({ fire: [], pass: {}, nextAt: at('21T18:00') })
   })
 
-  it('fires what is planned, and not again', () => {
+  it('runs a job once at its planned time', () => {
     expect(due({ ...BASE, fired: { six: at('21T06:00') }, now: at('21T12:00') })).toEqual({
       fire: [{ name: 'six', at: at('21T12:00') }],
       pass: {},
@@ -46,19 +46,19 @@ describe('due', () => {
     })
   })
 
-  it('catches up once, however many were missed', () => {
+  it('catches up on any number of missed runs with a single run', () => {
     expect(due(BASE).fire).toEqual([{ name: 'six', at: at('21T12:00') }])
     expect(due({ ...BASE, fired: { six: at('01T06:00') }, since: at('01T00:00') }).fire).toHaveLength(1)
   })
 
-  it('fires nothing twice when the clock goes back, and goes on where it had been', () => {
+  it("doesn't repeat a job when the clock is set back", () => {
     const back = { ...BASE, fired: { six: at('21T12:00') }, now: at('21T05:00') }
     expect(due(back)).toEqual({ fire: [], pass: {}, nextAt: at('21T18:00') })
     expect(due({ ...back, now: at('21T11:00') }).fire).toEqual([])
     expect(due({ ...back, now: at('21T18:00') }).fire).toEqual([{ name: 'six', at: at('21T18:00') }])
   })
 
-  it('fires later where its host has a place of its own, under the planned time', () => {
+  it("delays a job by the host's offset but records it under the planned time", () => {
     const later = { ...BASE, schedules: six({ offsetS: 600 }), fired: { six: at('21T06:00') } }
     expect(due({ ...later, now: at('21T12:09') })).toEqual({ fire: [], pass: {}, nextAt: at('21T12:10') })
     expect(due({ ...later, now: at('21T12:10') })).toEqual({
@@ -68,7 +68,7 @@ describe('due', () => {
     })
   })
 
-  it('goes on from now where the clock had been days ahead', () => {
+  it('restarts the schedule from now when the clock was days ahead at the last run', () => {
     const ahead = { ...BASE, fired: { six: Date.parse('2038-01-19T00:00:00Z') } }
     expect(due(ahead)).toEqual({ fire: [], pass: { six: BASE.now }, nextAt: at('21T18:00') })
     expect(due({ ...ahead, fired: { six: BASE.now }, now: at('21T18:00') }).fire).toEqual([
@@ -76,11 +76,11 @@ describe('due', () => {
     ])
   })
 
-  it('waits for a clock that is not set yet', () => {
+  it("runs no job while the host's clock isn't set", () => {
     expect(due({ ...BASE, now: 86_400_000 })).toEqual({ fire: [], pass: {}, nextAt: BASE.since })
   })
 
-  it('delays by host and planned time, and fires a missed time whose successor still waits', () => {
+  it('applies jitter, and runs a missed job while the next one is still delayed', () => {
     const schedules = six({ cron: '* * * * *', jitterS: 300 })
     const answers = Array.from({ length: 600 }, (_, second) =>
       due({ ...BASE, schedules, fired: { six: at('21T12:50') }, now: at('21T13:00') + second * 1000 }),
@@ -94,7 +94,7 @@ describe('due', () => {
     expect(new Set(answers.flatMap(({ fire }) => fire.map((one) => one.at))).size).toBeGreaterThan(3)
   })
 
-  it('takes an hour that clocks skip or repeat once', () => {
+  it('runs a job once when daylight saving time skips or repeats its hour', () => {
     const night = { ...BASE, schedules: six({ cron: '30 2 * * *', timeZone: 'Europe/Berlin' }), since: 0 }
     const spring = {
       ...night,
@@ -113,7 +113,7 @@ describe('due', () => {
     expect(due(autumn)).toMatchObject({ fire: [], nextAt: Date.parse('2026-10-26T01:30:00Z') })
   })
 
-  it('never fires what nobody can plan', () => {
+  it('never runs a schedule with an unknown time zone or an invalid or impossible cron expression', () => {
     expect(due({ ...BASE, schedules: six({ timeZone: 'Europe/Nowhere' }) })).toEqual({
       fire: [],
       pass: {},
@@ -142,7 +142,7 @@ describe('due', () => {
     '59 23 31 12 *',
     '0 0 29 2 *',
     '1 1 * * 7',
-  ])('asks again when node-cron would run %s', (cron) => {
+  ])('computes the same next run time as node-cron for %s', (cron) => {
     expect(validate(cron)).toBe(true)
     for (const now of [at('21T13:00'), at('22T00:00') - 1000, Date.parse('2027-02-28T23:59:30Z')]) {
       vi.useFakeTimers({ now })

@@ -14,13 +14,13 @@ const pauseAfter = (attempts: number): number => {
   return Infinity
 }
 
-describe('retryOf', () => {
-  it('tries again after 1, 5 and 15 minutes, then every hour, twelve times in all', () => {
+describe('decideJobRetry', () => {
+  it('retries after 1, 5 and 15 minutes, then hourly, for twelve attempts in total', () => {
     expect(Array.from({ length: 6 }, (_, index) => pauseAfter(index + 1))).toEqual([1, 5, 15, 60, 60, 60])
     expect([pauseAfter(MOST_TRIES - 1), ask(MOST_TRIES, null, AT)]).toEqual([60, { is: 'none' }])
   })
 
-  it('leaves alone what was never tried, goes on, was done or was forbidden', () => {
+  it("doesn't retry a job that never ran or didn't fail", () => {
     expect(retryOf({ at: AT, tried: null, waiting: null, now: AT })).toEqual({ is: 'none' })
     expect(
       retryOf({
@@ -32,7 +32,7 @@ describe('retryOf', () => {
     ).toEqual({ is: 'none' })
   })
 
-  it('waits anew after a restart, of which only the number of tries is known', () => {
+  it('restarts the retry delay after an agent restart', () => {
     expect(ask(2, null, AT + 30 * MINUTE)).toEqual({
       is: 'wait',
       waiting: { at: AT, attempts: 2, since: AT + 30 * MINUTE },
@@ -43,11 +43,11 @@ describe('retryOf', () => {
     ['another try', { at: AT, attempts: 1, since: AT - 90 * MINUTE }],
     ['another planned time', { at: AT - 1, attempts: 2, since: AT - 90 * MINUTE }],
     ['a clock that was ahead', { at: AT, attempts: 2, since: AT + 1 }],
-  ])('takes no pause of %s for this one', (_name, waiting) => {
+  ])("doesn't reuse the retry timer of %s", (_name, waiting) => {
     expect(ask(2, waiting, AT)).toEqual({ is: 'wait', waiting: { at: AT, attempts: 2, since: AT } })
   })
 
-  it('tries once where the clock jumps ahead: the next pause begins with the next failure', () => {
+  it('retries only once when the clock jumps forward', () => {
     expect(ask(1, { at: AT, attempts: 1, since: AT }, AT * 2)).toEqual({ is: 'due' })
     expect(ask(2, { at: AT, attempts: 1, since: AT }, AT * 2)).toMatchObject({ is: 'wait' })
   })

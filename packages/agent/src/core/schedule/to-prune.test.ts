@@ -10,8 +10,8 @@ const pruned = (all: readonly SnapshotFact[], keep: number): readonly string[] =
     ({ what, schedule, at }) => `${what} ${schedule} ${new Date(at).toISOString().slice(8, 16)}`,
   )
 
-describe('toPrune', () => {
-  it('removes what is older than the newest good ones', () => {
+describe('selectPruneJobs', () => {
+  it('prunes snapshots older than the newest good ones to keep', () => {
     const all = ['six-20261121t0600z', 'six-20261120t0000z', 'six-20261121t0000z', 'six-20261121t1200z'].map(
       (name) => kept(name),
     )
@@ -20,7 +20,7 @@ describe('toPrune', () => {
     expect(pruned(all, 1)).toHaveLength(3)
   })
 
-  it('counts good ones only, so that bad ones drive none out', () => {
+  it('counts only good snapshots toward the retention limit', () => {
     const all = [
       kept('six-20261120t0000z'),
       kept('six-20261120t0600z', false),
@@ -47,12 +47,12 @@ describe('toPrune', () => {
     expect(pruned(all, 5)).toEqual([])
   })
 
-  it('keeps snapshots dated in the future while no other one is good', () => {
+  it('keeps snapshots dated in the future while no other snapshot is good', () => {
     const all = [kept('six-20261222t0000z'), kept('six-20261222t0600z'), kept('six-20261121t1200z', false)]
     expect(pruned(all, 1)).toEqual([])
   })
 
-  it('leaves alone what others made, other schedules and other clusters', () => {
+  it('never prunes manual snapshots or those of other schedules and clusters', () => {
     const all = [
       kept('manual-aaaaaaaaaaaaaaaa'),
       kept('seven-20261120t0000z'),

@@ -4,7 +4,7 @@ import { type CopySeen, gradeEtcd } from './grade-etcd.ts'
 const WELL = { votes: true, leader: '7', healthy: true }
 const SEEN: CopySeen = { agreed: true, before: WELL, after: WELL }
 
-it('is consistent where the member was well and up to date under one leader', () => {
+it('grades a snapshot consistent when the member was healthy and up to date under one leader', () => {
   expect(gradeEtcd(SEEN)).toBe('consistent')
 })
 
@@ -18,6 +18,6 @@ it.each<[string, Partial<CopySeen>]>([
   ['was not healthy afterwards', { after: { ...WELL, healthy: false } }],
   ['did not answer before', { before: null }],
   ['did not answer afterwards', { after: null }],
-])('is degraded where the member %s', (_what, change) => {
+])('grades a snapshot degraded when the member %s', (_what, change) => {
   expect(gradeEtcd({ ...SEEN, ...change })).toBe('degraded')
 })

@@ -19,13 +19,13 @@ const ETCD: Snapshot = {
   },
 }
 
-describe('meta.json', () => {
-  it('of SQLite is read and written as it always was', () => {
+describe('snapshot meta.json', () => {
+  it('round-trips the original SQLite format unchanged', () => {
     expect(parseMeta(OLD)).toEqual(SQLITE)
     expect(renderMeta(SQLITE)).toBe(OLD)
   })
 
-  it('of etcd keeps ids to the last digit', () => {
+  it('preserves 64-bit etcd member IDs exactly', () => {
     expect(parseMeta(renderMeta(ETCD))).toEqual(ETCD)
   })
 
@@ -35,7 +35,7 @@ describe('meta.json', () => {
     ['no revision', { etcd: { ...ETCD.etcd, revision: null } }],
     ['more members than there are', { etcd: { ...ETCD.etcd, members: Array.from({ length: 17 }, String) } }],
     ['what nobody knows', { place: 'etcd' }],
-  ])('with %s is none', (_what, change) => {
+  ])('rejects snapshot metadata with %s', (_what, change) => {
     expect(parseMeta(JSON.stringify({ ...ETCD, ...change }))).toBeNull()
   })
 })

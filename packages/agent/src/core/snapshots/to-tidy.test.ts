@@ -28,8 +28,8 @@ const ask = (change: Partial<TidyInput>) =>
 const ageing = (...days: readonly number[]): SnapshotFact[] =>
   days.map((age) => snapshot(`before-v1.${String(age)}-1`, age))
 
-describe('toTidy', () => {
-  it('keeps the newest three, and all of the last week', () => {
+describe('selectCleanup', () => {
+  it('keeps the three newest snapshots and all from the last week', () => {
     expect(ask({ snapshots: ageing(10, 40, 20, 30, 50) }).snapshots).toEqual([
       'before-v1.40-1',
       'before-v1.50-1',
@@ -44,7 +44,7 @@ describe('toTidy', () => {
     expect(ask({ snapshots: [...future, ...ageing(10, 20, 30, 40)] }).snapshots).toEqual(['before-v1.40-1'])
   })
 
-  it('judges the data that restores set aside by the same rule, by itself', () => {
+  it('applies the same retention rule to rollback copies, counted separately', () => {
     const asides = [aside(2, 90), aside(3, 60), aside(4, 30), aside(5, 20), aside(6, 0)]
     expect(ask({ asides, snapshots: ageing(90) })).toEqual({
       snapshots: [],
@@ -53,7 +53,7 @@ describe('toTidy', () => {
     expect(ask({ asides: [2, 3, 4, 5, 6].map((one) => aside(one, 0)) }).folders).toEqual([])
   })
 
-  it('takes what comes before and after a change, and nothing that anybody else made', () => {
+  it("deletes only this cluster's automatic snapshots from before and after changes", () => {
     const others = [
       'manual-aaaaaaaaaaaaaaaa',
       'snapshot-20261101t0000z',
@@ -73,7 +73,7 @@ describe('toTidy', () => {
     ).toEqual([])
   })
 
-  it('never takes the last good one', () => {
+  it('never deletes the last good snapshot', () => {
     const bad = { grade: 'degraded' as const }
     const own = [...[1, 2, 3].map((age) => snapshot(`restored-${String(age)}`, age, bad)), ...ageing(20, 30)]
     expect(ask({ snapshots: own }).snapshots).toEqual(['before-v1.30-1'])
@@ -87,7 +87,7 @@ describe('toTidy', () => {
     ])
   })
 
-  it('removes nothing while the clock is behind', () => {
+  it('deletes no snapshots while the clock is behind', () => {
     expect(ask({ snapshots: ageing(20, 30, 40), keep: 1, now: NOW - 100 * DAY }).snapshots).toEqual([])
   })
 })

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { laterFiles, laterValues } from './later-values.ts'
 
-describe('files that are read after ours', () => {
-  it('sort behind it by name, whatever folder they are in; one hides those of its name further down', () => {
+describe('laterSysctlFiles', () => {
+  it("lists files that sort after Drover's across all folders, skipping hidden duplicates", () => {
     const names = [
       ['10-early.conf', '90-drover.conf', '99-sysctl.conf', '95-notes.txt'],
       ['95-run.conf'],
@@ -18,11 +18,11 @@ describe('files that are read after ours', () => {
     ])
   })
 
-  it('may be none but /etc/sysctl.conf', () => expect(laterFiles([])).toEqual(['/etc/sysctl.conf']))
+  it('always includes /etc/sysctl.conf', () => expect(laterFiles([])).toEqual(['/etc/sysctl.conf']))
 })
 
-describe('values that they set', () => {
-  it('are those of ours that the last of them names', () => {
+describe('findSysctlOverrides', () => {
+  it('returns the last override of each sysctl that Drover manages', () => {
     const files = [
       {
         file: '/etc/sysctl.d/91-a.conf',

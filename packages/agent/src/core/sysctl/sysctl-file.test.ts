@@ -2,8 +2,8 @@ import { KUBELET_SYSCTLS } from '@drover/protocol'
 import { describe, expect, it } from 'vitest'
 import { parseSysctlFile, renderSysctlFile } from './sysctl-file.ts'
 
-describe('a file of sysctl.d', () => {
-  it('of ours says what it is and is read back as it was meant', () => {
+describe('sysctl.d files', () => {
+  it("renders a file with Drover's header that parses back to the same values", () => {
     const text = renderSysctlFile(KUBELET_SYSCTLS)
     expect(text.startsWith('# Written by Drover')).toBe(true)
     expect(Object.fromEntries(parseSysctlFile(text))).toEqual({
@@ -14,7 +14,7 @@ describe('a file of sysctl.d', () => {
     })
   })
 
-  it('of somebody may use slashes, a minus, comments and spaces; the last line of a name counts', () => {
+  it('parses slashes, leading dashes, comments and spaces, keeping the last value of each name', () => {
     const text = [
       '# kernel.panic = 1',
       '; kernel.panic = 2',

@@ -19,7 +19,7 @@ const setLearner = (root: string): void =>
       ),
   )
 
-it('tells of a member that votes, and of all that it sees', async () => {
+it('reports an etcd voter with its member list', async () => {
   const root = await fresh('etcd.promote')
   const told = await readEtcd(hostOf(root))
   expect(told).toEqual({
@@ -34,7 +34,7 @@ it('tells of a member that votes, and of all that it sees', async () => {
   expect(HOST_FACTS.etcd.view(told)).toBe('voter')
 })
 
-it('tells of a learner without a list', async () => {
+it('reports an etcd learner without a member list', async () => {
   const root = await fresh('etcd.promote')
   setLearner(root)
   const told = await readEtcd(hostOf(root))
@@ -57,13 +57,13 @@ it.each([
       body: `{"header":{"member_id":"${OWN}"},"raftIndex":"7","errors":["etcdserver: no leader"]}`,
     },
   ],
-] as const)('counts a member as unhealthy where %s', async (_name, url, answer) => {
+] as const)('reports an etcd member as unhealthy when %s', async (_name, url, answer) => {
   const root = await fresh('etcd.promote')
   const told = await readEtcd(hostOf(root, (asked) => (asked.url.includes(url) ? answer : undefined)))
   expect(HOST_FACTS.etcd.view(told)).toBe('unhealthy')
 })
 
-it('counts a member as full where all that is wrong is that etcd has no more room', async () => {
+it('reports an etcd member as full when NOSPACE is its only alarm', async () => {
   const root = await fresh('etcd.promote')
   const full = (errors: readonly string[]): string =>
     JSON.stringify({ header: { member_id: OWN }, leader: OWN, dbSizeInUse: '1610612736', errors })
@@ -81,7 +81,7 @@ it('counts a member as full where all that is wrong is that etcd has no more roo
   expect(await seen([`memberID:${OWN} alarm:CORRUPT `])).toEqual([1536, 'unhealthy'])
 })
 
-it('tells nothing where it does not answer yet, or answers ids that were rounded', async () => {
+it("returns null when etcd doesn't respond or sends IDs as rounded numbers", async () => {
   const root = await fresh('etcd.promote')
   expect(await readEtcd(hostOf(root, () => null))).toBeNull()
   const rounded = { status: 200, body: `{"header":{"member_id":${OWN}},"leader":"${OWN}","raftIndex":"7"}` }
@@ -89,7 +89,7 @@ it('tells nothing where it does not answer yet, or answers ids that were rounded
   expect(await readEtcd(rounding)).toBeNull()
 })
 
-it('asks nothing of a host that has no member', async () => {
+it('makes no etcd requests on a host without a member', async () => {
   const root = await fresh('kubeconfig.read')
   mkdirSync(`${root}/var/lib/rancher/k3s/server/db`, { recursive: true })
   const asked: string[] = []

@@ -28,7 +28,7 @@ const tableOf = (pods: readonly string[]): string =>
 
 const fresh = createModels()
 const api = { pods: null as readonly string[] | null, asked: [] as string[] }
-describe('pods over a restart of k3s', () => {
+describe('pod recovery after a k3s restart', () => {
   let host: HostWriter
 
   const restartWith = async (file: string): Promise<void> => {
@@ -49,7 +49,7 @@ describe('pods over a restart of k3s', () => {
     await host.files.write(KUBELET_CERTIFICATE, certificate, 0o644)
   })
 
-  it('names pods that were ready before an upgrade and are not now, but none that is gone or going', async () => {
+  it("lists pods that were ready before an upgrade and aren't now, excluding deleted ones", async () => {
     await restartWith(K3S.nextBinary)
     expect(api.asked).toEqual([expect.stringContaining('spec.nodeName=one,')])
     expect(await readLatePods(host)).toEqual([])
@@ -61,12 +61,12 @@ describe('pods over a restart of k3s', () => {
     expect(await readLatePods(host)).toBeNull()
   })
 
-  it('asks nothing for a restart that is no upgrade', async () => {
+  it("doesn't query pods after a restart that isn't an upgrade", async () => {
     await restartWith(K3S.dropIn)
     expect([await readLatePods(host), api.asked]).toEqual([[], []])
   })
 
-  it('is watched for a quarter of an hour, and a pod that failed by then until it is back', async () => {
+  it('watches pods for 15 minutes after an upgrade, and a failed pod until it recovers', async () => {
     await restartWith(K3S.nextBinary)
     let now = Date.now()
     const read = watchLatePods(() => now)

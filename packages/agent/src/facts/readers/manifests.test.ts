@@ -48,7 +48,7 @@ const web = (ready: string, status: string): Table => [
 const ready = { applied: true, ready: true, said: null }
 const because = (said: string | null): object => ({ applied: true, ready: false, said })
 
-it('is ready when k3s has applied these bytes and its own pods are ready', async () => {
+it('reports a manifest as ready once k3s has applied its checksum and its pods are ready', async () => {
   expect(await told(APPS, { ...applied(APPS), '/pods': web('1/1', 'Running') })).toEqual({
     sha256: textDigest(APPS),
     changed: false,
@@ -62,7 +62,7 @@ it('is ready when k3s has applied these bytes and its own pods are ready', async
   )
 })
 
-it('says why a pod is not, in its own words', async () => {
+it("reports why a pod isn't ready from the pod's status", async () => {
   const waiting = { reason: 'ErrImageNeverPull', message: 'x is not there' }
   const pod = { status: { containerStatuses: [{ ready: false, state: { waiting } }] } }
   expect(
@@ -70,7 +70,7 @@ it('says why a pod is not, in its own words', async () => {
   ).toMatchObject(because('default/web-1: ErrImageNeverPull: x is not there'))
 })
 
-it('says why k3s has not applied it, and whether somebody has changed it', async () => {
+it("reports why k3s hasn't applied a manifest, and whether it was edited", async () => {
   const failed = {
     items: [
       {
@@ -92,7 +92,7 @@ it('says why k3s has not applied it, and whether somebody has changed it', async
   expect(await told('x'.repeat(2_000_000), {})).toMatchObject({ changed: true, applied: false })
 })
 
-it('waits for the job of a chart, then for its pods', async () => {
+it("waits for a chart's install job and then for its pods", async () => {
   const job = (completions: string): World => ({
     ...applied(CHART),
     '/jobs': [{ Name: 'helm-install-apps', Completions: completions }],
@@ -112,7 +112,7 @@ it('waits for the job of a chart, then for its pods', async () => {
   )
 })
 
-it('an emptied one has done its work when its chart and their pods are gone', async () => {
+it('reports an emptied manifest as ready once its chart and pods are gone', async () => {
   const empty = applied(EMPTY_MANIFEST)
   expect(await told(EMPTY_MANIFEST, empty)).toMatchObject(ready)
   expect(await told(EMPTY_MANIFEST, { ...empty, '/v1/pods': [{ Name: 'speaker' }] })).toMatchObject(
@@ -125,7 +125,7 @@ it('an emptied one has done its work when its chart and their pods are gone', as
   )
 })
 
-it("says why a chart fails in helm's words, also when the pod is gone, until it is tried anew", async () => {
+it("keeps reporting helm's error after the pod is deleted, until a new job starts", async () => {
   const read = watchManifests()
   const job = (Selector: string, Status: string): World => ({
     ...applied(CHART),
@@ -142,7 +142,7 @@ it("says why a chart fails in helm's words, also when the pod is gone, until it 
   )
 })
 
-it("isn't ready while helm's newest try has failed, although its job has ended well", async () => {
+it('reports a chart as not ready when its latest release failed, even if the job succeeded', async () => {
   const world = (deployed: string): World => ({
     ...applied(CHART),
     '/jobs': [{ Name: 'helm-install-apps', Completions: '1/1' }],

@@ -6,7 +6,7 @@ import { readPeers } from './peers.ts'
 
 const fresh = createModels()
 
-it('tells of the members that answer this one, and nothing where there is none', async () => {
+it('lists the reachable etcd peers, or returns null on a host without a member', async () => {
   const host = hostOf(await fresh('etcd.promote'))
   expect(await readPeers(host)).toEqual(['11757004636526054976'])
   expect(await readPeers(standIn(host, { etcd: { hears: async () => false } }))).toEqual([])

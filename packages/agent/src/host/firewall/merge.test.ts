@@ -37,7 +37,7 @@ beforeEach(() => {
 })
 afterEach(() => dropRoot(on.root))
 
-it('follows the members, and leaves all as it was, also a rule of the admin that Drover would have made too', async () => {
+it("keeps ufw in sync with the members, and on removal restores it including the admin's overlapping rule", async () => {
   const before = files()
   expect(await hostOf(on.root).firewall.inCharge()).toMatchObject({ frontEnd: 'ufw' })
   await keep()
@@ -49,7 +49,7 @@ it('follows the members, and leaves all as it was, also a rule of the admin that
   expect(files()).toBe(before)
 })
 
-it('closes again what was opened for rules that rolled back', async () => {
+it('removes the ufw rules that were added for a rolled-back trial', async () => {
   const before = files()
   await hostOf(on.root).firewall.stage({ ruleset: RULES, windowMs: 5_000 })
   expect([sources().length, await lookAfter()]).toEqual([2, null])
@@ -57,7 +57,7 @@ it('closes again what was opened for rules that rolled back', async () => {
   expect([await lookAfter(), files()]).toEqual(['surplus', before])
 })
 
-it('opens a ufw that is turned on later', async () => {
+it('adds rules to ufw when it is enabled later', async () => {
   runUfw(on.root, ['--force', 'disable'])
   await keep()
   expect(sources()).toEqual([])

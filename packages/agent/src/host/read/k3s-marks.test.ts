@@ -17,7 +17,7 @@ const digestWith = async (unit: string): Promise<string> => {
   return settingsDigest(createFakeHost({ root }), 'agent')
 }
 
-it('what k3s was started with by the first release is the same unit, and nothing restarts for a newer one', async () => {
+it("gives the first release's k3s unit the same digest as the current one, avoiding a restart", async () => {
   const now = renderUnit('agent')
   const released = now.replace(/^ExecStartPost=.*$/m, `ExecStartPost=/usr/bin/touch ${DROVER.wasActive}`)
   expect(released).not.toBe(now)

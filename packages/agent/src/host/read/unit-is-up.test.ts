@@ -14,19 +14,19 @@ const host = (flannel: boolean, healthz: string | null): HostReader =>
     ),
   }) as unknown as HostReader
 
-test('an active unit is up, whatever its role', async () => {
+test('treats k3s as up when its unit is active, in either role', async () => {
   expect(await unitIsUp(host(false, null), 'server', unit('active', 'running'))).toBe(true)
   expect(await unitIsUp(host(false, null), 'agent', unit('active', 'running'))).toBe(true)
 })
 
-test('an agent that systemd still calls activating is up once kubelet and flannel are', async () => {
+test('treats an activating k3s agent as up once the kubelet is healthy and flannel has a subnet', async () => {
   expect(await unitIsUp(host(true, 'ok'), 'agent', unit('activating', 'start'))).toBe(true)
   expect(await unitIsUp(host(false, 'ok'), 'agent', unit('activating', 'start'))).toBe(false)
   expect(await unitIsUp(host(true, 'etcd failed'), 'agent', unit('activating', 'start'))).toBe(false)
   expect(await unitIsUp(host(true, null), 'agent', unit('activating', 'start'))).toBe(false)
 })
 
-test('a server and a crash loop are not judged by the kubelet', async () => {
+test("doesn't use kubelet health for an activating server or a crash-looping agent", async () => {
   expect(await unitIsUp(host(true, 'ok'), 'server', unit('activating', 'start'))).toBe(false)
   expect(await unitIsUp(host(true, 'ok'), 'agent', unit('activating', 'auto-restart'))).toBe(false)
 })

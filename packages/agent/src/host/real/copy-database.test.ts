@@ -29,7 +29,7 @@ describe('copyDatabase', () => {
     rmSync(root, { recursive: true })
   })
 
-  it('holds what is still in the WAL, and counts objects: the newest row of each key that is no deletion', async () => {
+  it("includes data still in the WAL, and counts only keys whose newest row isn't a deletion", async () => {
     for (const name of [
       'compact_rev_key',
       '/bootstrap/0123',
@@ -46,7 +46,7 @@ describe('copyDatabase', () => {
     expect(await copy()).toBe(2)
   })
 
-  it('is one file of our own that stands alone', async () => {
+  it('writes a single self-contained file with mode 0600', async () => {
     put('/registry/a')
     writeFileSync(`${root}${TO}-wal`, 'left by a crash')
     await copy()
@@ -57,7 +57,7 @@ describe('copyDatabase', () => {
     expect(readFileSync(`${root}${TO}`)[18]).toBe(1)
   })
 
-  it('is of one moment, however much is written while it goes on', async () => {
+  it('makes a consistent copy while the database is being written to', async () => {
     for (let index = 0; index < 2000; index += 1) put(`/registry/${String(index)}`, 0, new Uint8Array(8192))
     const state = { done: false, written: 0 }
     const write = (): void => {
@@ -78,7 +78,7 @@ describe('copyDatabase', () => {
     expect(late?.['count']).toBe(counted - 2000)
   })
 
-  it('is checked where nothing that is counted lies', async () => {
+  it("detects corruption in a table that the count query doesn't read", async () => {
     put('/registry/a')
     live.exec('CREATE TABLE other (value BLOB)')
     for (let index = 0; index < 50; index += 1)
@@ -113,7 +113,7 @@ describe('copyDatabase', () => {
       },
       'snapshot.damaged',
     ],
-  ])('says so where the database %s', async (_, harm, code) => {
+  ])('fails with snapshot.damaged when the database %s', async (_, harm, code) => {
     live.exec('PRAGMA wal_checkpoint(TRUNCATE)')
     harm()
     await expect(copy()).rejects.toMatchObject({ code })

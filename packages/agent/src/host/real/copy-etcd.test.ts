@@ -26,7 +26,7 @@ const flipped = (at: number): Buffer => {
   return bytes
 }
 
-describe('copyEtcd', () => {
+describe('saveEtcdSnapshot', () => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-copy-etcd-'))
   const to = absolutePath(`${folder}/etcd.db`)
   let server: Server
@@ -57,7 +57,7 @@ describe('copyEtcd', () => {
     rmSync(folder, { recursive: true })
   })
 
-  it('asks ::1 where nothing listens on 127.0.0.1, as in a cluster of IPv6', async () => {
+  it('falls back to ::1 when 127.0.0.1 refuses the connection, as in an IPv6 cluster', async () => {
     gives((response) => {
       send(response, SEALED)
       response.end()
@@ -72,7 +72,7 @@ describe('copyEtcd', () => {
     await move('127.0.0.1')
   })
 
-  it('writes what the member gives, to the byte, for root alone, and in the place of what a crash left', async () => {
+  it('writes the exact snapshot bytes with mode 0600, replacing a leftover file', async () => {
     writeFileSync(to, 'left by a crash', { mode: 0o644 })
     gives((response) => {
       send(response, SEALED)
@@ -85,7 +85,7 @@ describe('copyEtcd', () => {
     expect([told.at(0), told.at(-1)]).toEqual([CHUNK, SEALED.length])
   })
 
-  it('takes lines that come in pieces, and a seal that is spread over two', async () => {
+  it('handles lines split across chunks and a checksum split across lines', async () => {
     gives((response) => {
       const text = [
         line(SEALED.subarray(0, -40)),
@@ -105,7 +105,7 @@ describe('copyEtcd', () => {
     ['lacks its seal', PAGES],
     ['is cut off behind a page', SEALED.subarray(0, 100 * 512)],
     ['is nothing', Buffer.alloc(0)],
-  ])('is damaged where the copy %s', async (_what, bytes) => {
+  ])('fails with snapshot.damaged when the snapshot %s', async (_what, bytes) => {
     gives((response) => {
       send(response, bytes)
       response.end()
@@ -142,7 +142,7 @@ describe('copyEtcd', () => {
       (response) => void response.end('x'.repeat(1_200_000)),
       'too long',
     ],
-  ])('has no copy where the member %s', async (_what, give, words) => {
+  ])('fails with etcd.copy when the member %s', async (_what, give, words) => {
     gives(give)
     await expect(copy()).rejects.toMatchObject({
       code: 'etcd.copy',
@@ -150,7 +150,7 @@ describe('copyEtcd', () => {
     })
   })
 
-  it('ends when its step does', async () => {
+  it('stops the snapshot when the step is aborted', async () => {
     const step = new AbortController()
     gives((response) => {
       send(response, SEALED.subarray(0, CHUNK))
@@ -159,7 +159,7 @@ describe('copyEtcd', () => {
     await expect(copy(step.signal)).rejects.toMatchObject({ code: 'etcd.copy' })
   })
 
-  it('asks nobody where the certificates are not there', async () => {
+  it('fails without connecting when the etcd certificates are missing', async () => {
     await expect(
       copyEtcd(
         { ...asked(), ca: absolutePath('/nowhere') },

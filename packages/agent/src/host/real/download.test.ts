@@ -41,8 +41,8 @@ const fetch = (url: string, more: { pin?: string; maxBytes?: number } = {}) =>
     new AbortController().signal,
   )
 
-describe('a download', () => {
-  it('is written whole and hashed on the way', async () => {
+describe('downloadFile', () => {
+  it('writes the complete file and returns its size and SHA-256', async () => {
     const seen: number[] = []
     const url = await serve((_request, response) =>
       response.setHeader('content-length', BODY.length).end(BODY),
@@ -57,7 +57,7 @@ describe('a download', () => {
     expect(seen.at(-1)).toBe(BODY.length)
   })
 
-  it('follows redirects, as release sites have them', async () => {
+  it('follows redirects', async () => {
     const url = await serve((request, response) => {
       if (request.url === '/k3s') response.writeHead(302, { location: '/there' }).end()
       else response.end(BODY)
@@ -80,12 +80,12 @@ describe('a download', () => {
       'sends more than is allowed without announcing it',
       (_request, response) => void response.write(Buffer.alloc(1_500_000)),
     ],
-  ])('fails with binary.origin where the file %s', async (_name, listener) => {
+  ])('fails with binary.origin when the file %s', async (_name, listener) => {
     await expect(fetch(await serve(listener))).rejects.toMatchObject({ code: 'binary.origin' })
     expect(existsSync(`${held.root}/file`)).toBe(false)
   })
 
-  it('that is cut off is tried again, three times at most', async () => {
+  it('makes at most three attempts when the connection drops', async () => {
     let tries = 0
     const url = await serve((_request, response) => {
       tries += 1
@@ -100,7 +100,7 @@ describe('a download', () => {
     expect(existsSync(`${held.root}/file`)).toBe(false)
   })
 
-  it('waits for an origin that is busy as long as it asks for, and says so; of one that has no such file it asks once', async () => {
+  it("honours Retry-After from a busy server and reports the wait, but doesn't retry a 404", async () => {
     const said: string[] = []
     let tries = 0
     const url = await serve((_request, response) => {
@@ -122,7 +122,7 @@ describe('a download', () => {
     expect(asked).toBe(1)
   })
 
-  it('whose time is over before the answer comes ends at once and leaves nothing', async () => {
+  it('stops immediately and leaves no file when aborted before the response', async () => {
     const given = new AbortController()
     const url = await serve(() => given.abort())
     const download = { url, to: TO, maxBytes: 1_000_000, pin: null, onBytes: () => undefined }
@@ -132,11 +132,11 @@ describe('a download', () => {
     expect(existsSync(`${held.root}/file`)).toBe(false)
   })
 
-  it('from nobody at all says so', async () => {
+  it('fails with binary.origin when the connection is refused', async () => {
     await expect(fetch('http://127.0.0.1:1/k3s')).rejects.toMatchObject({ code: 'binary.origin' })
   })
 
-  it('from a pinned server says nothing before the key is the right one', async () => {
+  it("sends no request to a server whose key doesn't match the pin", async () => {
     const { key, cert, pin } = await certificatePair()
     let asked = 0
     const server = createHttps({ key, cert }, (_request, response) => {
@@ -150,7 +150,7 @@ describe('a download', () => {
     expect(asked).toBe(1)
   })
 
-  it('goes through the proxies of the host, to the coordinator too, and never names their login', async () => {
+  it("uses the host's proxies, also for the coordinator, without leaking their credentials in errors", async () => {
     const proxy = await startProxy({ login: 'anna:secret' })
     const by = proxy.url.replace('//', '//anna:secret@')
     mkdirSync(`${held.root}/etc/drover`, { recursive: true })

@@ -10,7 +10,7 @@ const sh = (script: string, timeoutMs = 20_000) =>
   runProgram({ file: '/bin/sh', args: ['-c', script], timeoutMs })
 
 describe('runProgram', () => {
-  it('gives exit code and both outputs', async () => {
+  it('returns the exit code, stdout and stderr', async () => {
     expect(await sh('echo out; echo err >&2; exit 3')).toEqual({
       code: 3,
       stdout: 'out\n',
@@ -19,13 +19,13 @@ describe('runProgram', () => {
     })
   })
 
-  it('gives the program a clean environment, no input and the root folder', async () => {
+  it('runs the program in / with a clean environment and no input', async () => {
     expect((await sh('pwd; env | cut -d= -f1 | sort | tr "\\n" " "; cat')).stdout).toMatch(
       /^\/\nHOME LANG (?:OLDPWD )?PATH PWD (?:SHLVL )?(?:_ )?$/,
     )
   })
 
-  it('hands text over and closes the input', async () => {
+  it('writes the given text to stdin and closes it', async () => {
     expect((await runProgram({ file: '/bin/cat', args: [], stdin: 'text', timeoutMs: 20_000 })).stdout).toBe(
       'text',
     )
@@ -37,7 +37,7 @@ describe('runProgram', () => {
     ).toBe('$HOME; `id` *\n')
   })
 
-  it('ends a program that does not end, with all that it started', async () => {
+  it('kills a program and its children on timeout', async () => {
     expect(await sh('sleep 1000 & sleep 1000', 200)).toMatchObject({ code: null, timedOut: true })
   })
 
@@ -52,7 +52,7 @@ describe('runProgram', () => {
     expect(stdout).toMatch(/bytes left out …\na+end\n$/)
   })
 
-  it('says why a program could not be started', async () => {
+  it("reports why a program couldn't be started", async () => {
     expect(await runProgram({ file: '/no/such', args: [], timeoutMs: 1000 })).toMatchObject({
       code: null,
       stderr: expect.stringContaining('ENOENT') as string,
@@ -61,14 +61,14 @@ describe('runProgram', () => {
 })
 
 describe('toolPath', () => {
-  it('knows only the fixed folders', () => {
+  it('searches only the fixed tool folders', () => {
     expect(toolPath('sh')).toMatch(/^\/(?:usr\/)?bin\/sh$/)
     expect(toolPath('no-such-tool')).toBeNull()
     expect(toolPath('node')).not.toBe(process.execPath)
   })
 })
 
-it('reads what is in the pipe, also where this process stood still after the program had ended', async () => {
+it('reads pending output even when the event loop stalled after the program exited', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-exec-'))
   onTestFinished(() => (vi.useRealTimers(), rmSync(folder, { recursive: true })))
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })

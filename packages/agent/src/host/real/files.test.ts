@@ -33,8 +33,8 @@ const bytes = (text: string): Uint8Array => new TextEncoder().encode(text)
 const reader = () => createFileReader(held.root)
 const writer = () => createFileWriter(held.root)
 
-describe('writing', () => {
-  it('makes a file whole, with its mode, and leaves no temporary name', async () => {
+describe('writing files', () => {
+  it('writes a file atomically with its mode and leaves no temporary file', async () => {
     await writer().write(at('/etc/x/file'), bytes('one'), 0o600)
     await writer().write(at('/etc/x/file'), bytes('two'), 0o644)
     expect(readFileSync(`${held.root}/etc/x/file`, 'utf8')).toBe('two')
@@ -42,7 +42,7 @@ describe('writing', () => {
     expect(readdirSync(`${held.root}/etc/x`)).toEqual(['file'])
   })
 
-  it('replaces a link and does not write through it', async () => {
+  it('replaces a symlink instead of writing through it', async () => {
     writeFileSync(`${held.root}/target`, 'safe')
     symlinkSync(`${held.root}/target`, `${held.root}/file`)
     await writer().write(at('/file'), bytes('new'), 0o600)
@@ -50,14 +50,14 @@ describe('writing', () => {
     expect(lstatSync(`${held.root}/file`).isFile()).toBe(true)
   })
 
-  it('gets over what a crash left under the temporary name, be it a link', async () => {
+  it('replaces a leftover temporary file, even if it is a symlink', async () => {
     writeFileSync(`${held.root}/target`, 'safe')
     symlinkSync(`${held.root}/target`, `${held.root}/.file.drover-tmp`)
     await writer().write(at('/file'), bytes('new'), 0o600)
     expect(readFileSync(`${held.root}/target`, 'utf8')).toBe('safe')
   })
 
-  it('makes links, second copies and renames over what is there', async () => {
+  it('overwrites existing targets when symlinking, duplicating and renaming', async () => {
     await writer().write(at('/a/one'), bytes('one'), 0o755)
     await writer().symlink('one', at('/a/link'))
     await writer().symlink('two', at('/a/link'))
@@ -72,8 +72,8 @@ describe('writing', () => {
   })
 })
 
-describe('on the way to a file', () => {
-  it('a copy is a file of our own: whoever may write to the original does not reach it', async () => {
+describe('copies and temporary files', () => {
+  it("makes an independent copy that later writes to the original don't affect", async () => {
     writeFileSync(`${held.root}/theirs`, 'good', { mode: 0o666 })
     chownSync(
       `${held.root}/theirs`,
@@ -87,7 +87,7 @@ describe('on the way to a file', () => {
     expect({ uid, nlink, mode: mode & 0o777 }).toEqual({ uid: process.getuid?.(), nlink: 1, mode: 0o600 })
   })
 
-  it('nothing is left under the temporary name where it fails, and what a crash left goes with the file', async () => {
+  it('removes the temporary file after a failure, and a leftover one along with its file', async () => {
     mkdirSync(`${held.root}/folder`)
     await expect(writer().write(at('/folder'), bytes('x'), 0o600)).rejects.toThrow('EISDIR')
     await expect(writer().duplicate(at('/missing'), at('/copy'))).rejects.toThrow('ENOENT')
@@ -97,8 +97,8 @@ describe('on the way to a file', () => {
   })
 })
 
-describe('removing', () => {
-  it('takes away what is below a folder and follows no link out of it', async () => {
+describe('removing files', () => {
+  it('removes a folder tree without following symlinks out of it', async () => {
     mkdirSync(`${held.root}/data/deep/er`, { recursive: true })
     mkdirSync(`${held.root}/home`)
     writeFileSync(`${held.root}/home/mine`, 'mine')
@@ -109,13 +109,13 @@ describe('removing', () => {
     expect(readFileSync(`${held.root}/home/mine`, 'utf8')).toBe('mine')
   })
 
-  it('of what is not there is fine', async () => {
+  it("succeeds when the path to remove doesn't exist", async () => {
     await writer().remove(at('/no/such'))
     await writer().removeTree(at('/no/such'))
     expect(await writer().removeEmpty(at('/no/such'))).toBe(false)
   })
 
-  it('of a folder only where it is empty', async () => {
+  it('removeEmpty removes a folder only if it is empty', async () => {
     mkdirSync(`${held.root}/full`)
     writeFileSync(`${held.root}/full/x`, '')
     mkdirSync(`${held.root}/empty`)
@@ -124,8 +124,8 @@ describe('removing', () => {
   })
 })
 
-describe('reading', () => {
-  it('gives null for what is not there', async () => {
+describe('reading files', () => {
+  it('returns null for a missing path', async () => {
     const read = reader()
     const nothing = at('/no/such')
     expect([
@@ -138,7 +138,7 @@ describe('reading', () => {
     expect(await read.freeBytes(nothing)).toBeGreaterThan(0)
   })
 
-  it('says what lies at the path itself', async () => {
+  it('inspects a symlink itself instead of following it', async () => {
     writeFileSync(`${held.root}/file`, 'text', { mode: 0o640 })
     symlinkSync('file', `${held.root}/link`)
     expect(await reader().stat(at('/link'))).toMatchObject({ kind: 'link' })
@@ -150,14 +150,14 @@ describe('reading', () => {
     expect(await reader().list(at('/'))).toEqual(['file', 'link'])
   })
 
-  it('takes no file that is larger than expected, and no folder for one', async () => {
+  it('refuses to read an oversized file or a folder', async () => {
     writeFileSync(`${held.root}/file`, 'text')
     await expect(reader().read(at('/file'), 3)).rejects.toThrow('the limit is 3')
     mkdirSync(`${held.root}/folder`)
     await expect(reader().read(at('/folder'))).rejects.toThrow("isn't a regular file")
   })
 
-  it('finds programs where people have them', async () => {
+  it('finds programs in /usr/local/bin', async () => {
     mkdirSync(`${held.root}/usr/local/bin`, { recursive: true })
     writeFileSync(`${held.root}/usr/local/bin/kubectl`, '')
     expect(await whichIn(reader())('kubectl')).toBe('/usr/local/bin/kubectl')

@@ -21,7 +21,7 @@ process.stdout.write(JSON.stringify({ answer, left: readdirSync(root + '/small')
 
 const mayMount = spawnSync('unshare', ['-m', 'true']).status === 0
 
-describe.skipIf(!mayMount)('copyDatabase on a disk that runs full', () => {
+describe.skipIf(!mayMount)('copyDatabase on a full disk', () => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-full-'))
   const copyTo = (size: string): unknown => {
     const ran = spawnSync('unshare', ['-m', 'sh', '-c', SCRIPT, 'sh', size, folder, process.execPath], {
@@ -50,7 +50,7 @@ describe.skipIf(!mayMount)('copyDatabase on a disk that runs full', () => {
   })
   afterAll(() => rmSync(folder, { recursive: true }))
 
-  it('says so, and the same copy fits where there is space', () => {
+  it('fails with step.space, and succeeds when there is enough space', () => {
     expect(copyTo('512k')).toMatchObject({ answer: 'step.space' })
     expect(copyTo('8m')).toEqual({ answer: 300, left: ['state.db'] })
   })

@@ -13,8 +13,8 @@ beforeEach(() => {
 })
 afterEach(() => rmSync(held.root, { recursive: true }))
 
-describe('lines', () => {
-  it('come one by one until there are enough', async () => {
+describe("streaming a program's output", () => {
+  it('passes lines one at a time until the caller stops', async () => {
     const lines: string[] = []
     const take = (line: string): boolean => lines.push(line) < 2
     // `systemctl --help` prints many lines and needs neither systemd nor a journal.
@@ -25,14 +25,14 @@ describe('lines', () => {
     expect([lines.length, lines[0]]).toEqual([2, expect.stringContaining('systemctl')])
   })
 
-  it('come whole, with what the program complains of', async () => {
+  it("reads to the end and returns the program's stderr", async () => {
     const read = await sources.lines('systemctl', ['--no-such-flag'], () => true)
     expect(read).toEqual({ end: 'whole', stderr: expect.stringContaining('no-such-flag') as string })
   })
 })
 
-describe('the tail of a file', () => {
-  it('begins with a whole line', async () => {
+describe('reading the tail of a file', () => {
+  it('starts the tail at a line boundary', async () => {
     const file = absolutePath(join(held.root, 'log'))
     expect(await sources.tail(file, 100)).toBeNull()
     writeFileSync(file, 'one\ntwo\nthree\n')

@@ -45,8 +45,8 @@ const answer: RequestListener = (request, response) => {
   } else response.writeHead(200).end('ok')
 }
 
-describe('createLoopback', () => {
-  it('asks this host alone', async () => {
+describe('createLoopbackClient', () => {
+  it('rejects addresses other than loopback', async () => {
     await expect(requestLoopback({ url: 'http://10.0.0.1/', timeoutMs: 100 })).rejects.toThrow(
       "isn't this host",
     )
@@ -55,7 +55,7 @@ describe('createLoopback', () => {
     )
   })
 
-  it('gives status and body, cut at 64 KiB', async () => {
+  it('returns the status and the body, truncated to 64 KiB', async () => {
     const base = `http://127.0.0.1:${String(await listen(createHttp(answer)))}`
     expect(await requestLoopback({ url: `${base}/readyz`, timeoutMs: 5000 })).toEqual({
       status: 200,
@@ -64,7 +64,7 @@ describe('createLoopback', () => {
     expect((await requestLoopback({ url: `${base}/endless`, timeoutMs: 5000 }))?.body).toHaveLength(65_536)
   })
 
-  it('asks ::1 where nothing listens on 127.0.0.1, as in a cluster of IPv6', async () => {
+  it('falls back to ::1 when 127.0.0.1 refuses the connection, as in an IPv6 cluster', async () => {
     const port = await listen(createHttp(answer), '::1')
     expect(
       await requestLoopback({ url: `http://127.0.0.1:${String(port)}/healthz`, timeoutMs: 5000 }),
@@ -74,7 +74,7 @@ describe('createLoopback', () => {
     })
   })
 
-  it('gives null where nobody answers, in time or at all', async () => {
+  it('returns null on a timeout or a refused connection', async () => {
     const port = await listen(createHttp(answer))
     expect(
       await requestLoopback({ url: `http://127.0.0.1:${String(port)}/silent`, timeoutMs: 50 }),
@@ -82,7 +82,7 @@ describe('createLoopback', () => {
     expect(await requestLoopback({ url: 'http://127.0.0.1:1/', timeoutMs: 5000 })).toBeNull()
   })
 
-  it('begins TLS once for questions that follow each other, and anew where the other side has hung up', async () => {
+  it('reuses a TLS connection, and reconnects after the server closes it', async () => {
     const { cert, key } = await certificatePair()
     const server = createHttps({ cert, key, keepAliveTimeout: 60_000 }, answer)
     let begun = 0
@@ -101,13 +101,13 @@ describe('createLoopback', () => {
     expect([(await ask())?.body, begun]).toEqual(['ok', 2])
   })
 
-  it('gives null for an answer that does not end in time, although it goes on, and for one that was cut', async () => {
+  it("returns null for a response that is cut off or doesn't finish in time", async () => {
     const base = `http://127.0.0.1:${String(await listen(createHttp(answer)))}`
     expect(await requestLoopback({ url: `${base}/dripping`, timeoutMs: 100 })).toBeNull()
     expect(await requestLoopback({ url: `${base}/cut`, timeoutMs: 5000 })).toBeNull()
   })
 
-  it('posts a body where there is one, to this host alone', async () => {
+  it('sends a body as POST, and only to loopback', async () => {
     const base = `http://127.0.0.1:${String(await listen(createHttp(answer)))}`
     expect(await requestLoopback({ url: `${base}/v3`, timeoutMs: 5000, body: '{"ID":"5"}' })).toEqual({
       status: 200,
@@ -118,7 +118,7 @@ describe('createLoopback', () => {
     )
   })
 
-  it('trusts only the authority that it is given', async () => {
+  it('trusts only the given CA', async () => {
     const { key, cert } = await certificatePair()
     const port = await listen(createHttps({ key, cert }, answer))
     const ca = absolutePath(`${held.folder}/ca.crt`)

@@ -5,7 +5,7 @@ const URL_ = new URL('https://mirror.example/k3s')
 const answer = (status: number, afterMs: number | null = null): OriginAnswer =>
   new OriginAnswer(URL_, status, afterMs)
 
-it('reads Retry-After as seconds and as a date', () => {
+it('parses Retry-After in seconds and as a date', () => {
   const now = Date.UTC(2026, 0, 1)
   expect(
     ['120', ' 5 ', 'Thu, 01 Jan 2026 00:01:00 GMT', 'Wed, 31 Dec 2025 00:00:00 GMT', 'soon', undefined].map(
@@ -14,15 +14,15 @@ it('reads Retry-After as seconds and as a date', () => {
   ).toEqual([120_000, 5_000, 60_000, 0, null, null])
 })
 
-describe('an origin that does not send the file', () => {
-  it('is not asked again where it will always say so', () => {
+describe('download error statuses', () => {
+  it('treats 4xx statuses as permanent, except 408, 425 and 429', () => {
     expect(
       [400, 401, 403, 404, 410, 408, 425, 429, 500, 503].filter((status) => isFinal(answer(status))),
     ).toEqual([400, 401, 403, 404, 410])
     expect(isFinal(new Error('cut off'))).toBe(false)
   })
 
-  it('is waited for as long as it says where it is busy, else longer each time, ten minutes at most', () => {
+  it('waits for Retry-After or backs off exponentially, for at most ten minutes in total', () => {
     expect(busyPause(answer(429, 30_000), 0)).toBe(30_000)
     expect([0, 5_000, 10_000, 300_000].map((waited) => busyPause(answer(503), waited))).toEqual([
       5_000, 5_000, 10_000, 300_000,
@@ -32,7 +32,7 @@ describe('an origin that does not send the file', () => {
     expect(busyPause(answer(500), 0)).toBeNull()
   })
 
-  it('says when it may be asked again', () => {
+  it('includes the retry delay in the error message', () => {
     expect(answer(429, 3_600_000).message).toBe('mirror.example returned 429, try again in 3600 s')
   })
 })

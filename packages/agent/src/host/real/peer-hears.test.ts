@@ -32,14 +32,14 @@ afterAll(() => {
   rmSync(folder, { recursive: true })
 })
 
-it('asks a member as its peers do', async () =>
+it('reaches an etcd peer using the peer client certificate', async () =>
   expect(await peerHears(`https://127.0.0.1:${String(held.port)}`, folder)).toBe(true))
 
 it.each([
   ['nobody is there', 'https://127.0.0.1:1'],
   ['it is no URL', 'nowhere'],
   ['it speaks without TLS', 'http://127.0.0.1:1'],
-])('is false where %s', async (_what, peer) => expect(await peerHears(peer, folder)).toBe(false))
+])('reports an etcd peer as unreachable when %s', async (_what, peer) => expect(await peerHears(peer, folder)).toBe(false))
 
-it('is false for a host that has no certificate for its peers', async () =>
+it('reports an etcd peer as unreachable when this host has no peer certificate', async () =>
   expect(await peerHears(`https://127.0.0.1:${String(held.port)}`, join(folder, 'none'))).toBe(false))

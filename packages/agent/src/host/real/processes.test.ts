@@ -6,7 +6,7 @@ import { readMounts, readProcesses } from './processes.ts'
 import { createRealHost } from './real-host.ts'
 
 describe('readProcesses', () => {
-  it('sees this process, its program and its child, which can be ended', async () => {
+  it('lists this process and its child, and kills the child', async () => {
     const child = spawn('/bin/sleep', ['1000'])
     const ended = new Promise((resolve) => child.on('exit', (_code, signal) => resolve(signal)))
     const seen = await readProcesses()
@@ -22,20 +22,20 @@ describe('readProcesses', () => {
 })
 
 describe('readMounts', () => {
-  it('begins with what is mounted first and holds the root', async () => {
+  it('includes the root mount', async () => {
     expect(await readMounts()).toContain('/')
   })
 })
 
-describe('a real host', () => {
-  it('ends a pause with its signal', async () => {
+describe('createRealHost', () => {
+  it('ends a pause when its signal is aborted', async () => {
     const end = new AbortController()
     const pause = createRealHost(end.signal).pause(3_600_000)
     end.abort()
     expect(await pause).toBeUndefined()
   })
 
-  it('asks a program for its version and knows which tools are there', async () => {
+  it('runs a program with --version and detects installed tools', async () => {
     const { tools } = createRealHost()
     expect((await tools.askVersion(absolutePath(process.execPath))).stdout).toMatch(/^v\d+/)
     expect(await tools.has('umount')).toBe(true)

@@ -10,8 +10,8 @@ InvocationID=0123456789abcdef0123456789abcdef
 NeedDaemonReload=no
 `
 
-describe('unitStateOf', () => {
-  it('reads what systemctl show prints', () => {
+describe('parseUnitState', () => {
+  it('parses systemctl show output', () => {
     expect(unitStateOf(SHOWN)).toEqual({
       load: 'loaded',
       active: 'active',
@@ -23,7 +23,7 @@ describe('unitStateOf', () => {
     })
   })
 
-  it('reads a unit that is not there: older systemd leaves lines out, never its state', () => {
+  it('parses a missing unit even when older systemd omits optional properties', () => {
     expect(
       unitStateOf('LoadState=not-found\nActiveState=inactive\nSubState=dead\nUnitFileState=\n'),
     ).toMatchObject({ load: 'not-found', active: 'inactive', enabled: false })
@@ -35,7 +35,7 @@ describe('unitStateOf', () => {
     'LoadState=loaded\n',
     'ActiveState=\nLoadState=loaded\nSubState=\n',
     'Failed to get properties',
-  ])('takes %j for no answer', (text) => {
+  ])('throws when the output %j has no unit state', (text) => {
     expect(() => unitStateOf(text)).toThrow("didn't give the state of the service")
   })
 })

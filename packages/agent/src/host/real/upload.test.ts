@@ -106,8 +106,8 @@ const cutting = (after: number, times: number): Promise<string> => {
   )
 }
 
-describe('an upload', () => {
-  it('brings all of a snapshot, sealed, and says how far it is', async () => {
+describe('uploadFile', () => {
+  it('uploads an entire encrypted snapshot and reports progress', async () => {
     const told: number[] = []
     expect(await upload({ onBytes: (bytes) => told.push(bytes) })).toEqual({
       sent: held.order.sealer.layout.total,
@@ -118,7 +118,7 @@ describe('an upload', () => {
     expect(await upload()).toEqual({ sent: 0 })
   })
 
-  it('that is cut off in the middle goes on from there: little is sent twice', async () => {
+  it('resumes an interrupted upload without resending much', async () => {
     const base = await cutting(2_000_000, 1)
     const { sent } = await upload({ base })
     expect(whole().equals(sealWhole(held.order.sealer, PLAIN))).toBe(true)
@@ -127,11 +127,11 @@ describe('an upload', () => {
     expect(sent).toBeLessThan(2 * total - 1_000_000)
   })
 
-  it('is given up where nothing gets through, and says so', async () => {
+  it('fails with copy.unreached when no data gets through', async () => {
     await expect(upload({ base: await cutting(0, 1000) })).rejects.toMatchObject({ code: 'copy.unreached' })
   })
 
-  it('goes to no other than the pinned coordinator', async () => {
+  it('refuses to upload to a server with the wrong pin or without TLS', async () => {
     await expect(upload({ pin: 'A'.repeat(43) })).rejects.toMatchObject({
       code: 'copy.unreached',
       message: expect.stringContaining("its key doesn't match the pin") as string,
@@ -141,12 +141,12 @@ describe('an upload', () => {
     })
   })
 
-  it('tells what the coordinator answers', async () => {
+  it('throws the error that the coordinator returns', async () => {
     held.order = { ...held.order, authorization: 'Ticket none' }
     await expect(upload()).rejects.toMatchObject({ code: 'copy.ticket' })
   })
 
-  it('of a file that became shorter meanwhile ends', async () => {
+  it('fails when the file was truncated after the upload was ordered', async () => {
     truncateSync(`${held.root}/state.db`, 2_000_000)
     await expect(upload()).rejects.toMatchObject({ code: 'snapshot.damaged' })
   })

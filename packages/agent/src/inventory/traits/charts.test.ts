@@ -12,7 +12,7 @@ const job = (name: string, minutes: number, status: object = {}): object => ({
   status: { startTime: new Date(NOW - minutes * 60_000).toISOString().replace('.000', ''), ...status },
 })
 
-it('names charts whose jobs have not ended for long', async () => {
+it("lists charts whose install job hasn't succeeded within ten minutes", async () => {
   const items = [
     job('helm-install-traefik-crd', 90, { succeeded: 1, completionTime: '2026-12-20T02:00:00Z' }),
     job('helm-install-traefik', 11, { active: 1, ready: 0 }),
@@ -25,7 +25,7 @@ it('names charts whose jobs have not ended for long', async () => {
   expect(await readStuckCharts(toolsOf({ status: 200, body }))).toEqual(['traefik', 'old'])
 })
 
-it('says nothing where no server answers', async () => {
+it("returns null when the Helm jobs can't be listed", async () => {
   expect(await readStuckCharts(toolsOf(null))).toBeNull()
   expect(await readStuckCharts(toolsOf({ status: 403, body: '{}' }))).toBeNull()
 })

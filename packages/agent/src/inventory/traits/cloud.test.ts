@@ -8,7 +8,7 @@ it.each([
   ['Google', 'Google Compute Engine', 'Google Cloud'],
   ['Google', 'Teemo', null],
   ['Microsoft Corporation', 'Virtual Machine', null],
-])('%s %s is in the cloud %s', async (vendor, product, cloud) => {
+])('maps the DMI vendor %s and product %s to the cloud %s', async (vendor, product, cloud) => {
   const files = {
     '/sys/class/dmi/id/sys_vendor': `${vendor}\n`,
     '/sys/class/dmi/id/product_name': `${product}\n`,

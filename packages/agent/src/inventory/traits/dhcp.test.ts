@@ -19,7 +19,7 @@ it.each([
     '/etc/kea/kea-dhcp4.conf',
     '// "pool": "10.9.0.1-10.9.0.9"\n{ "pool": "10.0.0.100 - 10.0.0.200" }',
   ],
-])('tells what %s gives out, while it runs', async (unit, path, text) => {
+])('reports the DHCP ranges of %s only while it is running', async (unit, path, text) => {
   expect(await readDhcpRanges(await toolsWith({ [path]: text }, unit))).toEqual(['10.0.0.100-10.0.0.200'])
   expect(await readDhcpRanges(await toolsWith({ [path]: text }))).toBeNull()
 })

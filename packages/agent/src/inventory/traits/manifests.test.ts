@@ -16,7 +16,7 @@ const write = (name: string, after: number): void => {
   utimesSync(join(folder, name), START + after, START + after)
 }
 
-it('names the manifests of k3s that are not as old as the others', async () => {
+it('lists bundled manifests whose modification time differs from the rest', async () => {
   const tools = { data } as CollectorTools
   expect(await readEditedManifests(tools)).toEqual([])
   mkdirSync(join(folder, 'metrics-server'), { recursive: true })

@@ -15,7 +15,7 @@ const write = (path: string, mb: number): void => {
   truncateSync(file, mb * 1_048_576)
 }
 
-it('tells how much k3s keeps beside what it works with', async () => {
+it('measures the disk space of unused k3s releases, old etcd data, old certificates and images', async () => {
   const tools = { data } as CollectorTools
   const nothing = { releases: { mb: 0, folders: [] }, etcdMb: 0, certificatesMb: 0, imagesMb: 0 }
   expect(await readOldData(tools)).toEqual(nothing)

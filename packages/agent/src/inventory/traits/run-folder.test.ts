@@ -21,7 +21,7 @@ const addContainer = (pod: string, mb: number): void => {
   truncateSync(join(folder, 'log.json'), mb * 1_048_576)
 }
 
-it('names the pod with the largest log, and what is free', async () => {
+it('reports the free space in /run and the pod with the largest runc log', async () => {
   const bare = await readRunIn(run)
   expect(bare.log).toBeUndefined()
   expect(bare.mb).toBeGreaterThan(0)

@@ -8,7 +8,7 @@ import { readPinnedTemplates } from './templates.ts'
 const data = mkdtempSync(join(tmpdir(), 'drover-templates-'))
 afterAll(() => rmSync(data, { recursive: true }))
 
-it('finds templates with the folders of one release, and no others', async () => {
+it('finds only the containerd templates that hard-code a k3s release folder', async () => {
   const tools = { data } as CollectorTools
   expect(await readPinnedTemplates(tools)).toEqual([])
   const folder = join(data, 'agent/etc/containerd')

@@ -2,7 +2,7 @@ import { toolsWith } from '@drover/test/kit/fake-host/collector-tools.ts'
 import { expect, it } from 'vitest'
 import { readVolumeTools } from './volume-tools.ts'
 
-it('says which services run, and how much room there is', async () => {
+it('reports whether iscsid and multipathd are running, and the free space for Longhorn', async () => {
   expect(await readVolumeTools(await toolsWith({}, 'iscsid.service'))).toMatchObject({
     iscsid: true,
     multipathd: false,

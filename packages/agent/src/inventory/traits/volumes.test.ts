@@ -15,7 +15,7 @@ const fill = (folder: string): void => {
   writeFileSync(join(data, 'storage', folder, 'file'), 'data')
 }
 
-it('names the volumes that hold anything by their claims', async () => {
+it('lists non-empty local-path volumes by their claim', async () => {
   expect(await readVolumes(tools)).toEqual({ count: 0, names: [] })
   fill(`pvc-${UID}_shop_data-db-0`)
   fill('by-hand')
@@ -24,13 +24,13 @@ it('names the volumes that hold anything by their claims', async () => {
   expect(await readVolumes(tools)).toEqual({ count: 2, names: ['by-hand', 'shop/data-db-0'] })
 })
 
-it('counts all of a long list, and names the first', async () => {
+it('counts all local-path volumes but names only the first 32', async () => {
   for (let at = 0; at < 40; at += 1) fill(`pvc-${UID}_many_claim-${String(at)}`)
   const { count, names } = await readVolumes(tools)
   expect([count, names.length]).toEqual([42, 32])
 })
 
-it('says nothing where the folder cannot be read', async () => {
+it("throws when the storage folder can't be read", async () => {
   writeFileSync(join(data, 'other'), '')
   await expect(readVolumes({ data: join(data, 'other') } as CollectorTools)).rejects.toThrow('ENOTDIR')
 })

@@ -16,11 +16,11 @@ it.each<[string, readonly string[] | null]>([
   ['a:\n  b: c', null],
   ['a: [x', null],
   ['a: "\\x41"', null],
-])('reads %j as %j', (text, values) => {
+])('parses the k3s config entry %j as %j', (text, values) => {
   expect(parseConfigFile(`---\n${text}\nnext: 1\n`).map((entry) => entry.values)).toEqual([values, ['1']])
 })
 
-it('lets a later key replace, and a key with + append', () => {
+it("replaces a value with a later file's, or appends when the key ends in +", () => {
   expect(mergeConfigFiles(['a: 1\nb: 1\nc: *x', 'a: 2\n"b+": [2]\nc+: 2\nd+: 2'])).toEqual({
     flags: [
       ['a', '2'],
