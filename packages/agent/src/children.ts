@@ -1,5 +1,6 @@
-// children.cjs, what the resident agent starts for a short while: it is a file of its own, because V8 keeps
-// the source of a file, and a note of each function in it, for as long as the process lives.
+// Entry point of children.cjs, the short-lived tasks that the resident agent spawns. It is a separate bundle
+// because V8 keeps a file's source, and metadata for each of its functions, in memory for the life of the
+// process.
 import { dispatch, VERSION } from './main/dispatch.ts'
 
 const HELP = `drover-agent ${VERSION}, the tasks that the Drover agent runs as separate processes
@@ -12,7 +13,7 @@ const HELP = `drover-agent ${VERSION}, the tasks that the Drover agent runs as s
   --help                     print this
 `
 
-/** Each command loads only what it needs: what is not imported is not evaluated. */
+/** Dynamic imports, so that each command evaluates only the modules it needs. */
 dispatch(
   {
     'run-step': async (args) => (await import('./main/run-step.ts')).runStep(args),

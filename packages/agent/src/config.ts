@@ -24,10 +24,7 @@ const FileSchema = z.strictObject({
     .describe('where steps find k3s releases; they read this themselves'),
 })
 
-/**
- * What the agent was told at install: where the coordinator is, its public key and the pin of its
- * certificate.
- */
+/** Settings written at install time: the coordinator's URLs, its public key and its certificate pin. */
 export type AgentConfig = {
   readonly urls: readonly string[]
   readonly coordinator: VerifyKey
@@ -35,8 +32,8 @@ export type AgentConfig = {
 }
 
 /**
- * Reads /etc/drover/agent.json; throws StateFileError where anything about it is wrong. It is never
- * rewritten.
+ * Reads /etc/drover/agent.json. Throws StateFileError if the file is invalid or unsafe. The agent never
+ * rewrites it.
  */
 export const readConfig = (path: string): AgentConfig => {
   const { urls, key, pin } = readJsonFile(path, FileSchema, { maxBytes: 16_384, secret: false })

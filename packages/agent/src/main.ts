@@ -1,4 +1,4 @@
-// agent.cjs, the resident process. What it needs only now and then is in the file beside it, children.ts.
+// Entry point of agent.cjs, the long-running agent process. Occasional tasks live in children.ts.
 import { dispatch, VERSION } from './main/dispatch.ts'
 import { run } from './main/run.ts'
 

@@ -13,8 +13,8 @@ const failed = (cause: (HandshakeResult & { ok: false })['cause']): HandshakeRes
 })
 
 /**
- * One try at one URL, from the TCP connection to ACCEPT; a second one where the coordinator has changed its
- * keys and proves that it is the same one.
+ * Makes one connection attempt to one URL, from TCP connect to ACCEPT. Retries once if the coordinator has
+ * rotated its keys and proves that it is the same coordinator.
  */
 export const attempt = async <M extends LinkMessages>(
   options: LinkOptions<M>,
@@ -56,13 +56,16 @@ const tryOnce = async <M extends LinkMessages>(
   })
 }
 
-/** A record that an earlier key has signed proves nothing any more: the coordinator signs a new one. */
+/**
+ * Drops an enrolment record signed by an earlier coordinator key, because it no longer proves anything. The
+ * coordinator then signs a new one.
+ */
 const entryFor = (entry: Entry, key: VerifyKey): Entry =>
   entry.mode === 'resume' && entry.enrolment !== null && openEnrolment(entry.enrolment, key) === null
     ? { mode: 'resume', enrolment: null }
     : entry
 
-/** True where somebody answered who isn't the coordinator as this host knows it. */
+/** True if the peer responded but doesn't match the coordinator identity known to this host. */
 const isStranger = (result: HandshakeResult): boolean => {
   if (result.ok) return false
   const { cause } = result
@@ -73,7 +76,10 @@ const isStranger = (result: HandshakeResult): boolean => {
   )
 }
 
-/** This host may have been away while the coordinator changed its keys: then that can prove it. */
+/**
+ * Fetches the coordinator's signed key succession, in case it rotated its keys while this host was offline.
+ * Returns true if the known keys changed.
+ */
 const hasNewKeys = async <M extends LinkMessages>(
   { coordinator, times }: LinkOptions<M>,
   to: To,

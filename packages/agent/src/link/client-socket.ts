@@ -3,8 +3,8 @@ import { WIRE_LIMITS } from '@drover/protocol/wire'
 import { WebSocket } from 'ws'
 
 /**
- * What a WebSocket of ws has and its types leave out: which side it is on, and how it takes a connection
- * over.
+ * Internals of the `ws` WebSocket that its types omit: the client/server flag and the method that attaches an
+ * existing connection.
  */
 type Bare = WebSocket & {
   _isServer: boolean
@@ -14,10 +14,10 @@ type Bare = WebSocket & {
 const BareSocket = WebSocket as unknown as new (address: null, protocols: undefined, options: object) => Bare
 
 /**
- * The client's end of a WebSocket on a connection that has been upgraded; `head` is what came after the
- * answer. ws makes clients only together with an HTTP request of its own, and a server's end without an
- * address: so the side is set here. Were it not heeded, the other side would refuse the first frame, which
- * has to be masked.
+ * Wraps an already upgraded connection in a client WebSocket; `head` holds the bytes received after the HTTP
+ * response. `ws` only creates clients with its own HTTP request and treats a socket without an address as a
+ * server, so the side is set by hand. If that flag were ignored, the peer would reject the first frame as
+ * unmasked.
  */
 export const clientSocket = (tls: TLSSocket, head: Buffer): WebSocket => {
   const socket = new BareSocket(null, undefined, {

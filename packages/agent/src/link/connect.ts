@@ -13,7 +13,7 @@ import {
   type LinkTimes,
 } from './types.ts'
 
-/** The protocol's own times. */
+/** The default timeouts and intervals, as defined by the protocol. */
 export const LINK_TIMES: LinkTimes = {
   connect: SESSION_TIMES.connect,
   challenge: SESSION_TIMES.challenge,
@@ -33,9 +33,9 @@ type Running<M extends LinkMessages> = {
 }
 
 /**
- * Keeps a session with the coordinator for as long as the process lives. Losing it changes nothing else: no
- * check is relaxed, no token is used again, and only the pin and key of the install line are believed, and
- * what that key has signed.
+ * Maintains a session with the coordinator for the life of the process, reconnecting as needed. Losing the
+ * session relaxes no check and reuses no token. Only the pin and key from the join command, and successors
+ * signed by that key, are trusted.
  */
 export const connect = <M extends LinkMessages>(options: LinkOptions<M>): Link => {
   const times: LinkTimes = { ...LINK_TIMES, ...options.times }
@@ -81,7 +81,7 @@ const keepConnected = async <M extends LinkMessages>(running: Running<M>): Promi
 
 const isStopped = <M extends LinkMessages>(running: Running<M>): boolean => running.stop.signal.aborted
 
-/** The coordinator's own list first, then the addresses of the install line. */
+/** The URLs announced by the coordinator come first, then those from the join command. */
 const knownUrls = async <M extends LinkMessages>(options: LinkOptions<M>): Promise<string[]> => [
   ...new Set([...(await options.store.endpoints()), ...options.coordinator.urls]),
 ]
@@ -120,7 +120,7 @@ const hold = async <M extends LinkMessages>(
   }
 }
 
-/** A session whose record could not be kept is not used: the next ACCEPT brings the record again. */
+/** Drops the connection if the enrolment record can't be saved. The next ACCEPT delivers the record again. */
 const keep = async (result: HandshakeResult & { ok: true }, write: () => Promise<void>): Promise<void> => {
   try {
     await write()

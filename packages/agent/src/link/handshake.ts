@@ -12,12 +12,15 @@ import { clientSocket } from './client-socket.ts'
 import type { LinkCause, LinkCoordinator, LinkKeys, LinkTimes } from './types.ts'
 import { upgrade } from './upgrade.ts'
 
-/** A connection on which ACCEPT has verified, or why there is none; a refusal says when to ask again. */
+/**
+ * A connection with a verified ACCEPT, or the cause of the failure. A refusal includes the delay before the
+ * next attempt.
+ */
 export type HandshakeResult =
   | { ok: true; socket: WebSocket; accept: Accept; sessionId: Uint8Array; acceptedAt: number }
   | { ok: false; cause: LinkCause; retryAfterMs: number }
 
-/** What a handshake needs; `tls` has met the pin already. */
+/** Input of the handshake. The certificate of `tls` has already been checked against the pin. */
 export type HandshakeInput = {
   tls: TLSSocket
   url: URL
@@ -121,7 +124,7 @@ const follow = (following: Following, resolve: (result: HandshakeResult) => void
   socket.once('close', closed)
 }
 
-/** The bytes of a binary message, whatever form ws hands them over in. */
+/** Converts any form of `ws` binary message to bytes. */
 export const bytesOf = (data: RawData): Uint8Array => {
   if (Array.isArray(data)) return new Uint8Array(Buffer.concat(data))
   return new Uint8Array(data)

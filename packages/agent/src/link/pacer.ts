@@ -1,14 +1,14 @@
 import { createTokenBucket, type Rate } from '@drover/protocol/wire'
 
-/** Lets writes through in order and no faster than the coordinator allows one host. */
+/** Runs writes in order, within the coordinator's per-host rate limit. */
 export type Pacer = { add: (write: () => void, dropped: () => void) => void; stop: () => void }
 
 /** A little below the coordinator's limit, so that a full outbox does not end the session. */
 const PACE: Rate = { perSecond: 40, burst: 120 }
 
 /**
- * A pacer; `monotonic` is in milliseconds. Writes that wait when it is stopped are dropped, later ones at
- * once.
+ * Creates a write limiter; `monotonic` returns milliseconds. Once it is stopped, both queued and later writes
+ * are dropped.
  */
 export const createPacer = (monotonic: () => number): Pacer => {
   const bucket = createTokenBucket(PACE)

@@ -5,14 +5,13 @@ import type { Proxies } from '@drover/protocol'
 import { tunnelTo } from '@drover/protocol/node'
 
 /**
- * A TLS connection whose certificate has the pinned key, or why there is none; nothing was said on a refused
- * one.
+ * A TLS connection whose certificate matches the pin, or the cause of the failure. No application data is
+ * sent on a rejected connection.
  */
 export type PinnedResult =
   | { ok: true; socket: TLSSocket }
   | { ok: false; code: 'unreachable' | 'pin-mismatch' | 'timeout'; detail: string }
 
-/** Where to, which pin must be met, within how many ms, a signal that gives the attempt up, and which proxies. */
 export type PinnedTarget = {
   url: URL
   pin: string
@@ -22,8 +21,8 @@ export type PinnedTarget = {
 }
 
 /**
- * Connects with TLS 1.3 and compares the SPKI of the certificate with the pin before a byte is written. Names
- * and authorities are not looked at: the pin is the identity, and Node checks nothing by itself here.
+ * Connects with TLS 1.3 and compares the certificate's SPKI with the pin before any data is written. Host
+ * names and CAs are not checked, because the pin is the identity, so Node's own verification is turned off.
  */
 export const openPinnedSocket = async (target: PinnedTarget): Promise<PinnedResult> => {
   try {
@@ -41,7 +40,7 @@ const secure = (target: PinnedTarget, through: Socket | null): Promise<PinnedRes
   const host = url.hostname.replace(/^\[|\]$/g, '')
   const port = url.port === '' ? 443 : Number(url.port)
   const servername = isIP(host) === 0 ? host : ''
-  // No authorities: without the empty list Node would read those that it brings along.
+  // The empty CA list stops Node from loading its bundled root certificates.
   const socket = connectTls({
     ...(through === null ? { host, port } : { socket: through }),
     servername,

@@ -1,12 +1,14 @@
-/** The coordinator's time as this host knows it; no wall clock of the host is involved. */
+/** Estimates the coordinator's time without using the host's wall clock. */
 export type ServerClock = {
-  /** Notes the coordinator's time in ms since 1970 at this moment of the monotonic clock. */
+  /** Records the coordinator's time (Unix ms) at the given monotonic clock reading. */
   set: (serverTime: number, monotonicMs: number) => void
-  /** The coordinator's time at a moment of the monotonic clock, whole ms; null before the first `set`. */
+  /**
+   * Returns the coordinator's time at a monotonic clock reading, in integer ms, or null before the first
+   * `set`.
+   */
   at: (monotonicMs: number) => number | null
 }
 
-/** A clock that does not know the time yet. */
 export const createServerClock = (): ServerClock => {
   let known: { serverTime: number; monotonicMs: number } | null = null
   return {

@@ -32,12 +32,15 @@ type Running<M extends LinkMessages> = {
   channel: FrameChannel
   options: LinkOptions<M>
   pacer: Pacer
-  /** Sent and waiting to be acknowledged, by message id. */
+  /** Sent messages awaiting acknowledgement, by message id. */
   unacknowledged: Map<string, Pending[]>
   inbox: Promise<void>
 }
 
-/** Runs an accepted session: the first heartbeat goes out at once and opens it at the coordinator. */
+/**
+ * Runs an accepted session. The first heartbeat is sent immediately, and the coordinator treats it as the
+ * start of the session.
+ */
 export const runSession = <M extends LinkMessages>(
   options: LinkOptions<M>,
   from: HandshakeResult & { ok: true },
@@ -105,7 +108,7 @@ const send = async <M extends LinkMessages>(running: Running<M>, outgoing: Outgo
   })
 }
 
-/** Seals in the order of writing, because sequence numbers must arrive in order. */
+/** Frames are sealed at write time, because sequence numbers must arrive in order. */
 const write = async <M extends LinkMessages>(running: Running<M>, frame: FrameContent): Promise<void> => {
   const { socket, channel, pacer } = running
   await new Promise<void>((resolve, reject) => {
@@ -121,7 +124,7 @@ const write = async <M extends LinkMessages>(running: Running<M>, frame: FrameCo
   })
 }
 
-/** Takes in one verified frame; the code to close with, or null. */
+/** Handles one verified frame. Returns a WebSocket close code if the session must end, otherwise null. */
 const take = <M extends LinkMessages>(running: Running<M>, frame: FrameContent): number | null => {
   if (frame.kind === 'data') return takeData(running, frame)
   if (frame.kind === 'bye') return readJsonAs(byeBodySchema, frame.body).ok ? 1000 : CLOSE.malformed
@@ -155,7 +158,7 @@ const takeData = <M extends LinkMessages>(running: Running<M>, frame: FrameConte
 
 const acknowledge = async <M extends LinkMessages>(running: Running<M>, id: string): Promise<void> => {
   if (running.socket.readyState !== WebSocket.OPEN) return
-  // An acknowledgement that cannot be written is repeated when the message comes again.
+  // A failed write is ignored, because the coordinator resends the message and it is acknowledged then.
   await write(running, {
     kind: 'ack',
     header: { t: 'ack', id: randomUUID() },

@@ -1,17 +1,17 @@
 import { createHash, randomBytes } from 'node:crypto'
 import type { TLSSocket } from 'node:tls'
 
-/** What is asked for: the value of Host, a path and the one subprotocol that will do. */
+/** The Host header, the request path and the only acceptable subprotocol. */
 export type UpgradeRequest = { readonly host: string; readonly path: string; readonly protocol: string }
 
-/** RFC 6455, 1.3: what a server hashes together with the key to show that it speaks WebSocket. */
+/** The constant that a WebSocket server hashes together with the client's key (RFC 6455, 1.3). */
 const GUID = '258EAFA5-E914-47DA-95CA-C5AB0DC85B11'
 const LONGEST_ANSWER = 16_384
 
 /**
- * Asks for WebSocket on a connection that nothing was said on (RFC 6455, 4.1) and resolves with what the
- * other side sent after its answer, the connection paused. Rejects where it answers anything else, or ends.
- * By hand, because `node:http` stays in the memory of a process that needs it for one request.
+ * Performs the WebSocket upgrade on an unused connection (RFC 6455, 4.1). Resolves with the bytes that
+ * followed the response and leaves the connection paused; rejects on any other response or on close. It is
+ * hand-written because `node:http` would stay in memory for the sake of one request.
  */
 export const upgrade = async (tls: TLSSocket, request: UpgradeRequest): Promise<Buffer> => {
   const key = randomBytes(16).toString('base64')
@@ -42,7 +42,7 @@ export const upgrade = async (tls: TLSSocket, request: UpgradeRequest): Promise<
 
 type Answer = { readonly head: string; readonly rest: Buffer }
 
-/** Reads up to the empty line that ends an answer's head. */
+/** Reads up to the empty line that ends the response headers. */
 const readAnswer = (tls: TLSSocket): Promise<Answer> =>
   new Promise((resolve, reject) => {
     let held = Buffer.alloc(0)
@@ -69,7 +69,7 @@ const readAnswer = (tls: TLSSocket): Promise<Answer> =>
     if (tls.closed) closed()
   })
 
-/** What is wrong with the answer's head, or null. */
+/** Returns an error message if the response headers are invalid, otherwise null. */
 const problemOf = (head: string, accept: string, protocol: string): string | null => {
   const [status = '', ...lines] = head.split('\r\n')
   if (!/^HTTP\/1\.1 101(?: |$)/.test(status))

@@ -9,16 +9,16 @@ import type { InventoryLine } from '../inventory/inventory-line.ts'
 const LIMIT_S = 60
 
 /**
- * The child has checked each section by its schema, and the coordinator does so again: here those schemas
- * would only take memory.
+ * Deliberately loose. The child and the coordinator both validate each section, so loading the section
+ * schemas here would only cost memory.
  */
 const LineSchema = z.strictObject({ sections: z.looseObject({}), failed: z.record(z.string(), z.string()) })
 
 /**
- * Has a short-lived child (the file `program`) read the inventory: it gives its memory back, and what hangs
- * in it hangs alone. Under systemd it runs as a unit of its own, so that the agent's sandbox does not hide
- * devices, modules or the owners of sockets. Throws where it fails or says something else than one line of
- * strict JSON.
+ * Collects the inventory in a short-lived child process (`program`), which frees its memory on exit and can
+ * hang without blocking the agent. Under systemd it runs as its own unit, so that the agent's sandbox doesn't
+ * hide devices, modules or socket owners. Throws if the child fails or prints anything but one line of strict
+ * JSON.
  */
 export const createCollectByChild = (
   program: string,

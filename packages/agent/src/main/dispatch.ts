@@ -1,14 +1,14 @@
 import process from 'node:process'
 
-/** The version of this program, as its bundle was given it. */
+/** The agent's version, injected when the bundle is built. */
 export const VERSION = process.env['DROVER_VERSION'] ?? '0.0.0-source'
 
-/** The commands of a program by their first word; each resolves with the exit code. */
+/** Command handlers by name. Each resolves with the exit code. */
 export type Commands = Readonly<Record<string, (args: readonly string[]) => Promise<number>>>
 
 /**
- * Runs the command that this process was started with, beside `--version` and `--help`; exit code 2 for a
- * word that is none, 1 for what is thrown.
+ * Runs the command named in the process arguments, and handles `--version` and `--help`. Exits with 2 for an
+ * unknown command and with 1 if the command throws.
  */
 export const dispatch = (commands: Commands, help: string): void => {
   const all: Commands = {

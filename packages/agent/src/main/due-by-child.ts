@@ -13,8 +13,8 @@ const DueSchema = z.strictObject({
 })
 
 /**
- * Has a short-lived child (the file `program`) say what is due: it brings the tables of time zones, and takes
- * them along.
+ * Computes the due scheduled jobs in a short-lived child process (`program`), so that the time zone tables
+ * don't stay in the agent's memory.
  */
 export const createDueByChild = (program: string, hostId: HostId) => async (): Promise<Due> => {
   const ran = await runProgram({

@@ -6,8 +6,8 @@ import { readFired } from '../schedule/fired-file.ts'
 import { readSchedules } from '../schedule/schedule-file.ts'
 
 /**
- * Prints what the host's schedules have due now, as one line of JSON (`due HOST-ID`); exit code 1 where they
- * are damaged.
+ * The `due HOST-ID` command: prints the scheduled jobs that are due now as one line of JSON. Exits with 1 if
+ * the schedule file is corrupt.
  */
 export const due = async (args: readonly string[]): Promise<number> => {
   if (args.length !== 1) throw new RangeError('usage: due HOST-ID')

@@ -5,8 +5,8 @@ import { createRealHost } from '../host/real/real-host.ts'
 import { collectInventory, isSectionName } from '../inventory/collect.ts'
 
 /**
- * Prints the named sections (all, where none is named) as one line of JSON; exit code 2 for a name that is
- * none.
+ * Prints the named inventory sections (all by default) as one line of JSON. Exits with 2 for an unknown
+ * section.
  */
 export const inventory = async (args: readonly string[]): Promise<number> => {
   const names = args.filter((arg) => arg !== '--fresh')
@@ -27,6 +27,6 @@ export const inventory = async (args: readonly string[]): Promise<number> => {
     },
   )
   await new Promise<void>((resolve) => process.stdout.write(`${JSON.stringify(line)}\n`, () => resolve()))
-  // A program that hangs behind a question that was given up must not keep this process.
+  // Exit explicitly, so that a subprocess left hanging after a timeout can't keep this process alive.
   process.exit(0)
 }

@@ -9,8 +9,8 @@ import { createScheduler, type Scheduler } from '../schedule/scheduler.ts'
 import { createDueByChild } from './due-by-child.ts'
 
 /**
- * What the resident process gives to the executor; `program` is the file whose `run-step` carries an order
- * out.
+ * The executor's dependencies from the resident process. `program` is the script whose `run-step` command
+ * executes an order.
  */
 export type OrdersOptions = {
   readonly host: HostWriter
@@ -48,8 +48,8 @@ const schedulerOf = ({ host, nodeKey, program, log }: OrdersOptions, { fire, tri
 const isEnd = (report: OrderReport): boolean => report.state === 'done' || report.state === 'failed'
 
 /**
- * The executor as the resident process sees it: one journal per order, each step a transient unit of the
- * program that it names. Beside the coordinator's orders it gets those that the host's own schedules fire.
+ * Wires up the executor and the scheduler for the resident process. Each order gets its own journal and runs
+ * in a transient systemd unit. Orders come from the coordinator and from the host's own schedules.
  */
 export const createOrders = (options: OrdersOptions): Orders => {
   const onReport = (report: OrderReport): void => {

@@ -1,9 +1,8 @@
 import { DROVER } from '@drover/protocol'
 
-/** Where the agent keeps its configuration, its state, and the note on how it stands. */
+/** Locations of the agent's config file, state directory and status file. */
 export type AgentPaths = { readonly config: string; readonly state: string; readonly note: string }
 
-/** Where they are on a host. */
 export const PATHS: AgentPaths = {
   config: '/etc/drover/agent.json',
   state: DROVER.state,

@@ -8,8 +8,8 @@ import { runJournaled } from '../runner/run-journaled.ts'
 import { PATHS } from './paths.ts'
 
 /**
- * Carries one journaled order out on this host (`run-step ORDER-ID ATTEMPT`); exit code 0 once the journal
- * has its end.
+ * The `run-step ORDER-ID ATTEMPT` command: executes one journaled order on this host. Exits with 0 once the
+ * result is in the journal.
  */
 export const runStep = async (args: readonly string[]): Promise<number> => {
   const id = attemptOf(`${args[0] ?? ''}-${args[1] ?? ''}.jnl`)
@@ -23,7 +23,7 @@ export const runStep = async (args: readonly string[]): Promise<number> => {
     },
     sealKey: async () => readNodeKeys(`${PATHS.state}/keys`).seal.secret,
   })
-  // A verb whose time was over may still be under way: it must not go on changing the host after the end that
-  // was told.
+  // Exit explicitly. A phase that timed out may still be running, and must not keep changing the host after
+  // the result was reported.
   process.exit(0)
 }

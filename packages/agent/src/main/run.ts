@@ -34,8 +34,7 @@ import { createOrders } from './orders.ts'
 import { type AgentPaths, PATHS } from './paths.ts'
 
 /**
- * Runs the resident agent until SIGTERM or SIGINT; exit code 78 where a file of configuration or state is
- * refused.
+ * Runs the resident agent until SIGTERM or SIGINT. Returns exit code 78 if a config or state file is invalid.
  */
 export const run = async (version: string, paths: AgentPaths = PATHS): Promise<number> => {
   try {
@@ -76,7 +75,7 @@ const open = (paths: AgentPaths): Opened => {
   return { config, keys, store, followed }
 }
 
-/** What is left to do about a file that the agent needs and can't make itself. */
+/** Recovery advice for files that the agent needs but can't recreate. */
 const NEXT = {
   config:
     "If you can't fix it, run an install line again: an enrolled host keeps its place and doesn't use the line up.",

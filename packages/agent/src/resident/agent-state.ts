@@ -1,15 +1,18 @@
 import { mkdirSync, renameSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 
-/** How the agent stands with its coordinator, for the installer and for people on the host. */
+/**
+ * The status of the agent's connection to the coordinator, read by the installer and by operators on the
+ * host.
+ */
 export type AgentState = {
   readonly state: 'connecting' | 'pending' | 'enrolled' | 'refused'
   readonly message: string
-  /** What the coordinator knows the host by; its name there may be another than the host's own. */
+  /** The host's id at the coordinator. Its name there may differ from its hostname. */
   readonly id?: string
 }
 
-/** Who this host and its coordinator are, as people compare it: name, and fingerprints of both keys. */
+/** The host name and both key fingerprints, for the operator to compare with those on the coordinator. */
 export type Introduction = {
   readonly name: string
   readonly hostKey: string
@@ -17,7 +20,7 @@ export type Introduction = {
 }
 
 /**
- * Replaces the state file; it lives on a tmpfs, so nothing is synced, and a full tmpfs must not stop the
+ * Replaces the status file. It lives on a tmpfs, so nothing is synced, and a full tmpfs must not stop the
  * agent.
  */
 export const showState = (path: string, state: AgentState, who: Partial<Introduction> = {}): void => {
@@ -26,6 +29,6 @@ export const showState = (path: string, state: AgentState, who: Partial<Introduc
     writeFileSync(`${path}.new`, `${JSON.stringify({ ...state, ...who })}\n`, { mode: 0o644 })
     renameSync(`${path}.new`, path)
   } catch {
-    // the session matters more than the note about it
+    // Best effort: the session matters more than the status file.
   }
 }

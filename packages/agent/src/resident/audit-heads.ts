@@ -6,13 +6,13 @@ import { writeDurable } from './write-durable.ts'
 
 const DAY = 86_400_000
 
-/** `day` is by the host's own clock, so that no number of heads at once pushes the older ones out. */
+/** `day` comes from the host's own clock, so that a burst of new heads can't evict the older ones. */
 const KeptSchema = z.strictObject({
   heads: z.array(AuditHeadSchema.extend({ day: z.int() })).max(HEADS_KEPT.newest + HEADS_KEPT.days),
 })
 type Kept = z.infer<typeof KeptSchema>['heads']
 
-/** What a host remembers of the coordinator's audit log, so that a cut end shows. */
+/** Stores heads of the coordinator's audit log on the host, so that truncation of the log can be detected. */
 export type AuditHeads = {
   readonly keep: (head: AuditHead) => Promise<void>
   readonly read: () => Promise<AuditHead[]>
@@ -24,7 +24,7 @@ const thinned = (heads: Kept): Kept => {
   return heads.filter((head) => kept.has(head))
 }
 
-/** The heads in a file. Both calls reject where the disk refuses. */
+/** Opens the file-backed store of audit log heads. Both methods reject on disk errors. */
 export const auditHeadsAt = (path: string, log: (line: string) => void, now = Date.now): AuditHeads => {
   const read = (): Kept =>
     readOrSetAside(path, () => readJsonFile(path, KeptSchema, { maxBytes: 131_072, secret: false }).heads, {

@@ -19,7 +19,7 @@ it('counts each boot once, also where boots share the id of their kernel', () =>
     expect([count(), count()]).toEqual([2, 2])
     writeFileSync(paths.kernel, 'aaaa-2\n')
     expect(countBoot(paths)).toEqual({ bootId: 'aaaa-2', count: 3 })
-    // One that fell would look like a host that was rolled back.
+    // A lower count would look like a host that was rolled back.
     writeFileSync(paths.count, '{"bootId":')
     const anew = count()
     expect(anew).toBeGreaterThan(1_700_000_000)

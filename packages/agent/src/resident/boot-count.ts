@@ -8,17 +8,17 @@ import { makeFolder, writeDurable } from './write-durable.ts'
 
 const BootSchema = z.strictObject({ bootId: z.string().max(64), count: z.int().min(1) })
 /**
- * The kernel's id of this boot, and how many boots this agent has seen. A count that falls shows a host that
+ * The kernel's boot id and the number of boots this agent has seen. A decreasing count reveals a host that
  * was rolled back.
  */
 export type Boot = z.infer<typeof BootSchema>
 
-/** Where the count is kept, a file on the tmpfs of this boot, and the kernel's boot id. */
+/** Paths of the counter file, a marker file on tmpfs, and the kernel's boot id. */
 export type BootPaths = { readonly count: string; readonly marker: string; readonly kernel?: string }
 
 /**
- * Counts this boot once. The marker is gone after each boot, also in a container, whose boots share the
- * kernel's id.
+ * Increments the boot count once per boot. The marker file disappears at each boot, even in a container,
+ * whose restarts share the kernel's boot id.
  */
 export const countBoot = (paths: BootPaths, log: (line: string) => void = () => undefined): Boot => {
   const bootId = readFileSync(paths.kernel ?? '/proc/sys/kernel/random/boot_id', 'utf8').trim()
@@ -30,8 +30,8 @@ export const countBoot = (paths: BootPaths, log: (line: string) => void = () => 
 }
 
 /**
- * What cannot be kept is counted again, to the same number, by the next process: a full disk must not silence
- * the agent.
+ * Ignores write errors, because a full disk must not take the agent offline. The next process then computes
+ * the same count.
  */
 const keep = (paths: BootPaths, boot: Boot): void => {
   try {
@@ -39,7 +39,7 @@ const keep = (paths: BootPaths, boot: Boot): void => {
     makeFolder(dirname(paths.marker), 0o755)
     writeFileSync(paths.marker, '')
   } catch {
-    // the marker is missing, so it is tried again
+    // The marker is still missing, so the next start retries.
   }
 }
 

@@ -1,6 +1,5 @@
 /**
- * Collects what a reading left behind, which takes half a millisecond: V8 would wait until two semispaces (2
- * MB) are full of it, and they stay resident for as long as the agent rests. Nothing happens where Node runs
- * without --expose-gc.
+ * Runs a minor garbage collection, which takes about 0.5 ms. Otherwise V8 waits until both semispaces (2 MB)
+ * are full, and they stay resident while the agent is idle. Does nothing unless Node runs with --expose-gc.
  */
 export const collectYoung = (): void => globalThis.gc?.({ type: 'minor' })

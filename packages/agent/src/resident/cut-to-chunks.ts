@@ -1,7 +1,7 @@
-/** Room for items in one chunk, in bytes of JSON; a chunk may have 32 KiB, and 1000 items. */
+/** The budget of one chunk in bytes of JSON and in items. The protocol allows 32 KiB and 1000 items. */
 const [BYTES, MOST] = [24_000, 1_000]
 
-/** Items in chunks that fit a frame; of nothing, one that is empty. */
+/** Splits items into chunks that each fit in a frame. An empty list gives one empty chunk. */
 export const cutToChunks = <T>(items: readonly T[]): readonly (readonly T[])[] => {
   const chunks: T[][] = [[]]
   let [size, count] = [0, 0]

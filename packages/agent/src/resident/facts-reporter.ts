@@ -4,29 +4,31 @@ import { createTellNodes, type TellNodes } from './nodes-sender.ts'
 import { within } from './within.ts'
 
 /**
- * Times in ms: between two readings at rest, the longest that nothing is sent although nothing changed, and
- * the longest that one reading may take.
+ * In ms: the idle polling interval, the longest gap between reports when nothing changes, and the timeout of
+ * one read.
  */
 export const FACTS_TIMES = { restMs: 15_000, silentMs: 30_000, readMs: 20_000 } as const
 
-/** What reporting facts needs; `send` resolves when written and rejects where there is no session. */
+/** Dependencies of the facts reporter. `send` resolves once written and rejects if there is no session. */
 export type FactsReporterOptions = {
-  /** Reads the host; `isAnew`: all of it, although somebody may have read it a moment ago. */
+  /** Reads the host's facts. With `bypassCache`, everything is read again even if it was read recently. */
   readonly read: (isAnew: boolean) => Promise<HostReading>
   readonly send: (message: HostFactsMessage) => Promise<void>
-  /** Sends one part of what a server sees of the nodes, before the facts that name them. */
+  /** Sends one chunk of a server's node list, before the facts that refer to the list. */
   readonly sendNodes: (message: NodesMessage) => Promise<void>
-  /** Milliseconds of a clock that never goes back. */
+  /** A monotonic clock, in milliseconds. */
   readonly monotonic: () => number
   readonly onError: (error: unknown) => void
-  /** Called when a reading is over, whether or not it was sent. */
+  /** Called after each read, whether or not the facts were sent. */
   readonly onRead: () => void
   readonly restMs?: number
 }
 
-/** Reads and sends this host's facts for as long as it is not stopped. */
+/** Polls and reports this host's facts until stopped. */
 export type FactsReporter = {
-  /** Reads and sends now, whether or not anything changed: after a step ended and when a session opened. */
+  /**
+   * Reads and sends immediately, even if nothing changed. Called when a step ends and when a session opens.
+   */
   readonly now: () => void
   /** Reads and sends every `everyMs` for the next `forMs`; 0 ends it. */
   readonly observe: (asked: ForAgent<'observe'>) => void
@@ -45,7 +47,10 @@ type State = {
   timer: NodeJS.Timeout | undefined
 }
 
-/** Starts reporting: on change or every 30 s at rest, at the pace asked for while somebody observes. */
+/**
+ * Starts reporting facts: on change or every 30 s when idle, and at the requested interval while the
+ * coordinator is observing.
+ */
 export const startFactsReporter = (options: FactsReporterOptions): FactsReporter => {
   const tellNodes = createTellNodes({
     send: options.sendNodes,
@@ -93,7 +98,7 @@ export const startFactsReporter = (options: FactsReporterOptions): FactsReporter
 
 const isObserved = (options: FactsReporterOptions, state: State): boolean => options.monotonic() < state.until
 
-/** What is owed since the last reading began is read at once. */
+/** A report requested during the last read starts without delay. */
 const waitMs = (options: FactsReporterOptions, state: State): number => {
   if (state.owed) return 0
   return isObserved(options, state) ? state.everyMs : (options.restMs ?? FACTS_TIMES.restMs)
@@ -119,7 +124,7 @@ const report = async (options: FactsReporterOptions, state: State): Promise<void
   }
 }
 
-/** A changed list of nodes is a reading of another number: the facts that name it have changed too. */
+/** A changed node list gets a new reading number, so the facts that refer to it change too. */
 const clusterOf = async (
   state: State,
   cluster: NonNullable<HostReading['cluster']>,

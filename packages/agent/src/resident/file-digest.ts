@@ -4,8 +4,8 @@ import { closeSync, openSync, readSync } from 'node:fs'
 const CHUNK = 65_536
 
 /**
- * SHA-256 of a file as hex, read in small pieces so that it leaves no garbage behind; null where it cannot be
- * read.
+ * Returns a file's SHA-256 as hex, or null if it can't be read. Reads in small chunks to avoid creating
+ * garbage.
  */
 export const fileDigest = (path: string): string | null => {
   const hash = createHash('sha256')

@@ -13,26 +13,26 @@ import { readOrSetAside } from './set-aside.ts'
 import { StateFileError } from './state-file-error.ts'
 import { writeDurable } from './write-durable.ts'
 
-/** `pin` is for steps, which read it without checking signatures again. */
+/** `pin` is stored for steps, which read it without verifying the signatures again. */
 const StoredSchema = z.strictObject({ pin: pinText, succession: z.array(blobText(1_024)).max(64) })
 
 const read = (file: string): z.infer<typeof StoredSchema> =>
   readJsonFile(file, StoredSchema, { maxBytes: 131_072, secret: false })
 
-/** What the coordinator is known by now, and how it says something new. */
+/** Tracks the coordinator's current key and certificate pin across key rotations. */
 export type FollowedCoordinator = {
   readonly known: () => KnownAs
-  /** Every signing key that it has had, the first one first: what is stored here may be signed by any. */
+  /** Every signing key the coordinator has had, oldest first. Stored data may be signed by any of them. */
   readonly keys: () => readonly VerifyKey[]
-  /** Takes in its succession; true where it is known by something else than before. */
+  /** Applies the coordinator's signed key succession and returns true if its key or pin changed. */
   readonly heard: (succession: readonly string[]) => boolean
 }
 
 type Install = Omit<KnownAs, 'serial'>
 
 /**
- * As the install line named it; the highest epoch that it was met in, since whoever has stolen an old key may
- * also have kept an old word; and where lines for people go.
+ * The identity from the join command, a logger, and the highest epoch seen. The epoch guards against an
+ * attacker with a stolen old key replaying an old succession record.
  */
 type First = Install & {
   readonly epoch: () => number
@@ -42,7 +42,9 @@ type First = Install & {
 const isSame = (a: KnownAs, b: KnownAs): boolean =>
   a.pin === b.pin && equalBytes(a.key.publicKey, b.key.publicKey)
 
-/** The signing keys of a coordinator that was installed as `install`, for a step: it only reads the file. */
+/**
+ * Returns all signing keys of the coordinator, starting from the installed one. Read-only, for use by steps.
+ */
 export const readFollowedKeys = (file: string, install: Install): readonly VerifyKey[] => {
   try {
     return allSuccessors({ ...install, serial: 0 }, read(file).succession).map(({ key }) => key)
@@ -53,9 +55,8 @@ export const readFollowedKeys = (file: string, install: Install): readonly Verif
 }
 
 /**
- * Knows the coordinator as the install line named it and, from then on, by what it has said itself, signed
- * with its own key. The words lie in `file`; those of another coordinator, from before this host was
- * installed again, are removed.
+ * Starts from the identity in the join command and follows the coordinator's signed succession records, which
+ * are stored in `file`. Records of another coordinator, left from before a reinstall, are removed.
  */
 export const openFollowed = (file: string, { key, pin, epoch, log }: First): FollowedCoordinator => {
   const first: KnownAs = { key, pin, serial: 0 }

@@ -10,7 +10,7 @@ import { probe } from './probe.ts'
 import { readLogs } from './read-logs.ts'
 import { searchLogs } from './search-logs.ts'
 
-/** What the agent does with each message of its coordinator; it resolves when the message is taken over. */
+/** One handler per coordinator message type. A handler resolves once the message can be acknowledged. */
 export type Handlers = { readonly [T in ToAgent]: (body: ForAgent<T>) => Promise<void> }
 
 type HandlerParts = {
@@ -24,7 +24,6 @@ type HandlerParts = {
   readonly onError: (error: unknown) => void
 }
 
-/** One handler for each message. */
 export const handlersOf = ({
   logs,
   paths,
@@ -35,7 +34,10 @@ export const handlersOf = ({
   send,
   onError,
 }: HandlerParts): Handlers => {
-  /** Questions take a while and are nothing to keep: who is cut off meanwhile asks again. */
+  /**
+   * Responds in the background, because queries are slow and need no persistence. If the connection drops,
+   * the caller asks again.
+   */
   const answer = async <T extends ToCoordinator>(
     t: T,
     parts: Promise<readonly FromAgent<T>[]>,
@@ -47,7 +49,7 @@ export const handlersOf = ({
   }
   return {
     order: (body) => {
-      paths.close() // it may start k3s, which needs the ports
+      paths.close() // The order may start k3s, which needs these ports.
       return orders.submit(body)
     },
     observe: async (body) => facts.observe(body),

@@ -5,7 +5,7 @@ import type { Boot } from './boot-count.ts'
 import { fileDigest } from './file-digest.ts'
 import { machineHashes } from './machine-hashes.ts'
 
-/** What HELLO says that does not change while the process lives, and where to ask for the rest. */
+/** Inputs of the HELLO message: values fixed for the life of the process, and getters for the rest. */
 export type HelloSources = {
   readonly version: string
   readonly bundle: string
@@ -16,8 +16,8 @@ export type HelloSources = {
 }
 
 /**
- * Reads what an agent says of itself; called anew for each connection, because policy, journal and hardware
- * change.
+ * Returns a reader for the facts in HELLO. It is called for each connection, because policy, journal and
+ * hardware can change.
  */
 export const createHelloFacts = (sources: HelloSources): (() => Promise<HelloFacts>) => {
   const bundleSha256 = fileDigest(sources.bundle)
@@ -37,7 +37,7 @@ export const createHelloFacts = (sources: HelloSources): (() => Promise<HelloFac
   })
 }
 
-/** A host name as HELLO may carry it: other characters become dashes, and a name of nothing else is `host`. */
+/** Makes a hostname valid for HELLO. Invalid characters become dashes, and an empty result becomes `host`. */
 export const displayName = (name: string): string => {
   const clean = name
     .replaceAll(/[^A-Za-z0-9.-]/g, '-')

@@ -3,11 +3,10 @@ import { createTokenBucket, type TokenBucket } from '@drover/protocol/wire'
 import type { InventoryLine } from '../inventory/inventory-line.ts'
 import { within } from './within.ts'
 
-/** What reporting the inventory needs. */
 export type InventoryReporterOptions = {
   /**
-   * Has a short-lived child read these sections (none named: all); `fresh`: measure anew what is kept for a
-   * day.
+   * Collects these sections (all if empty) in a child process. `fresh` repeats the measurements that are
+   * otherwise cached for a day.
    */
   readonly collect: (sections: readonly SectionName[], fresh: boolean) => Promise<InventoryLine>
   /** Resolves when written; rejects where there is no session. */
@@ -17,25 +16,22 @@ export type InventoryReporterOptions = {
   readonly everyMs?: number
 }
 
-/** Reads and sends the inventory for as long as it is not stopped; one child at a time. */
+/** Collects and sends the inventory until stopped, with one child process at a time. */
 export type InventoryReporter = {
-  /** Reads these sections soon (none named: all). */
+  /** Queues a collection of these sections (all if empty). */
   readonly collect: (sections: readonly SectionName[], fresh?: boolean) => void
-  /** Sends all that is known, with its age: when a session opened. */
+  /** Sends every cached section with its age. Called when a session opens. */
   readonly resend: () => void
   readonly stop: () => void
 }
 
-/** Ten minutes: an inventory older than 15 minutes is not planned on. */
+/** Ten minutes, because the planner won't use an inventory older than 15 minutes. */
 const EVERY_MS = 600_000
-/** The child has a limit of its own, well below this one. */
+/** A backstop: the child process has its own, much shorter timeout. */
 const COLLECT_MS = 120_000
-/**
- * What could not be read is read again after 5 s, then after twice as long each time, at most as rarely as
- * all of it.
- */
+/** Failed sections are retried after 5 s. The delay then doubles, up to the regular collection interval. */
 const AGAIN_MS = 5_000
-/** The coordinator takes one inventory in 10 s and thirty at once, and each that it asks for on top. */
+/** The coordinator accepts one inventory per 10 s with a burst of 30, plus any that it requested. */
 const PACE = { perSecond: 0.08, burst: 20 } as const
 
 type Known = { readonly section: unknown; readonly at: number }
@@ -48,14 +44,14 @@ type State = {
   stopped: boolean
   timer: NodeJS.Timeout | undefined
   sending: NodeJS.Timeout | undefined
-  /** Readings that failed in a row, and the next try. */
+  /** The number of consecutive failed collections, followed by the state of the next retry. */
   failures: number
   missing: Wanted | null
   again: NodeJS.Timeout | undefined
   readonly bucket: TokenBucket
 }
 
-/** Starts with a whole reading and repeats it every ten minutes. */
+/** Collects the full inventory immediately and then every ten minutes. */
 export const startInventoryReporter = (options: InventoryReporterOptions): InventoryReporter => {
   const state: State = {
     known: new Map(),
@@ -115,7 +111,7 @@ const run = async (options: InventoryReporterOptions, state: State, sender: () =
 
 type Reading = { readonly wanted: Wanted; readonly sender: () => void }
 
-/** Reads what is asked for; what of it could not be read, or null. */
+/** Collects the requested sections. Returns a request for those that failed, or null if all succeeded. */
 const readOnce = async (
   options: InventoryReporterOptions,
   state: State,
@@ -136,10 +132,7 @@ const readOnce = async (
   }
 }
 
-/**
- * Asks for it again after a while: whoever waits for it need not ask again, and nothing is planned on what is
- * old.
- */
+/** Schedules a retry, so that callers needn't repeat their request and the inventory doesn't go stale. */
 const readAgain = (options: InventoryReporterOptions, state: State, { wanted, sender }: Reading): void => {
   state.missing = both(state.missing, wanted)
   clearTimeout(state.again)
@@ -158,7 +151,7 @@ const takeWanted = (state: State): Wanted | null => {
   return wanted
 }
 
-/** What was read is as old as the moment at which its reading began. */
+/** A section's age counts from the start of its collection. */
 const keep = (
   options: InventoryReporterOptions,
   state: State,
@@ -174,7 +167,7 @@ const keep = (
 }
 
 /**
- * Sends what is unsent, no faster than the coordinator takes it. What cannot be sent stays for the next
+ * Sends unsent sections within the coordinator's rate limit. Sections that fail to send are kept for the next
  * session.
  */
 const createSender = (options: InventoryReporterOptions, state: State): (() => void) => {

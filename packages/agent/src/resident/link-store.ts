@@ -18,7 +18,10 @@ const StoredSchema = z.strictObject({
 })
 type Stored = z.infer<typeof StoredSchema>
 
-/** Where the enrolment record and the join token lie, and whose record counts; `log` takes a line for people. */
+/**
+ * Paths of the enrolment record and the join token, the coordinator keys that may have signed the record, and
+ * a logger.
+ */
 export type LinkStoreOptions = {
   readonly log?: (line: string) => void
   readonly record: string
@@ -26,13 +29,13 @@ export type LinkStoreOptions = {
   readonly coordinator: OrderKeys
 }
 
-/** A link's store that also knows the highest epoch accepted so far. */
+/** A LinkStore that also exposes the highest epoch accepted so far. */
 export type ResidentStore = LinkStore & { readonly epoch: () => number; readonly isEnrolled: () => boolean }
 
 /**
- * Keeps what an ACCEPT leaves behind: enrolment record, endpoints and epoch in one file, written whole; the
- * join token is removed after it. A damaged record is asked for anew; throws StateFileError at once where it
- * is another coordinator's, or the token is none.
+ * Persists the enrolment record, endpoints and epoch from an ACCEPT in one atomically written file, then
+ * removes the join token. A corrupt record is requested again. Throws StateFileError on open if the record
+ * belongs to another coordinator or the token is invalid.
  */
 export const openLinkStore = (options: LinkStoreOptions): ResidentStore => {
   let stored = readStored(options)
@@ -41,7 +44,7 @@ export const openLinkStore = (options: LinkStoreOptions): ResidentStore => {
     entry: async () => {
       if (stored !== null) return { mode: 'resume', enrolment: stored.enrolment }
       if (token !== null) return { mode: 'enrol', token }
-      // Its key is enough: the coordinator signs a new record.
+      // The host's key is enough to resume: the coordinator signs a new record.
       return isSetAside(options.record) ? { mode: 'resume', enrolment: null } : null
     },
     endpoints: async () => stored?.endpoints ?? [],
@@ -66,8 +69,8 @@ const storedOf = (accepted: Accepted, before: Stored | null): Stored => ({
 })
 
 /**
- * A record signed by another key is of another coordinator: with a join token beside it, it gives way; alone
- * it is refused.
+ * A record signed by an unknown key belongs to another coordinator. It is ignored if there is a join token,
+ * and rejected otherwise.
  */
 const readStored = (options: LinkStoreOptions): Stored | null => {
   const read = (): Stored => readJsonFile(options.record, StoredSchema, { maxBytes: 16_384, secret: false })

@@ -3,9 +3,9 @@ import { readdirSync, readFileSync, existsSync } from 'node:fs'
 import type { Machine } from '@drover/protocol/wire'
 
 /**
- * Hashes that tell this machine from another without naming it: machine-id, the board's UUID, and the sorted
- * permanent MACs of its hardware (a container has none: there it is the MAC of its first Ethernet link).
- * `root` is empty on a real host. Null where the host does not have one.
+ * Hashes that distinguish this machine without revealing its identifiers: machine-id, the board's UUID, and
+ * the sorted permanent MACs (in a container, the MAC of the first Ethernet link). A hash is null if the host
+ * lacks that identifier. `root` is empty on a real host.
  */
 export const machineHashes = (root = ''): Machine => ({
   machineId: hashOf('machine-id', textAt(`${root}/etc/machine-id`)),
@@ -32,8 +32,8 @@ const permanentMacs = (folder: string): readonly string[] => {
 }
 
 /**
- * A member of a bond shows the bond's address, and its own beside it; an address that was drawn or set is no
- * identity.
+ * A bond member shows the bond's address and exposes its own separately. Random or manually set addresses
+ * don't identify a machine.
  */
 const permanentMac = (link: string): readonly string[] => {
   const inBond = textAt(`${link}/bonding_slave/perm_hwaddr`)

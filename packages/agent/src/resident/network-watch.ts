@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs'
 import { networkInterfaces } from 'node:os'
 
-/** Calls back when an address or an IPv4 route of this host came or went since the last look. */
+/** Calls back when one of this host's addresses or IPv4 routes was added or removed since the last poll. */
 export type NetworkWatch = { readonly look: () => void }
 
 /**
- * Looks are cheap (two system calls and one small file), so they come with every heartbeat; the first one
- * only remembers.
+ * A poll is cheap (two system calls and one small file), so it runs with every heartbeat. The first poll only
+ * records a baseline.
  */
 export const createNetworkWatch = (onChange: () => void, read: () => string = readNetwork): NetworkWatch => {
   let last: string | null = null
@@ -21,8 +21,8 @@ export const createNetworkWatch = (onChange: () => void, read: () => string = re
 }
 
 /**
- * What cannot be read now is read with the next heartbeat; the facts that are read with it must not wait for
- * that.
+ * A failed read is retried at the next heartbeat. It must not hold up the facts that are read at the same
+ * time.
  */
 const orNull = (read: () => string): string | null => {
   try {

@@ -1,23 +1,23 @@
 import type { ForAgent, LogBegin, LogLine } from '@drover/protocol'
 import { scrub } from '../core/scrub.ts'
 
-/** What was found of a log, oldest first; see the message `logs.found`. */
+/** Matching log lines, oldest first. See the `logs.found` message. */
 export type LogsFound = {
   readonly lines: readonly LogLine[]
   readonly more: boolean
   readonly begins: LogBegin | null
 }
 
-/** Lines as they are told, taken in from the newest to the oldest until there are enough of them. */
+/** Collects log lines from newest to oldest until a limit is reached. */
 export type NewestLines = {
-  /** Takes one more, with secrets masked; false once there is no room for another. */
+  /** Adds a line, with secrets masked. Returns false once the collector is full. */
   readonly add: (line: LogLine) => boolean
   readonly oldestFirst: () => readonly LogLine[]
 }
 
 const LINE = 2_000
 
-/** None yet; `lines` and `bytes` of text are the most that there may be. */
+/** Creates an empty collector that holds up to `lines` lines and `bytes` bytes of text. */
 export const newestLines = (most: Pick<ForAgent<'logs.search'>, 'lines' | 'bytes'>): NewestLines => {
   const lines: LogLine[] = []
   let bytes = 0
@@ -32,6 +32,6 @@ export const newestLines = (most: Pick<ForAgent<'logs.search'>, 'lines' | 'bytes
   }
 }
 
-/** A key in a log is one line after the other: those in its middle are only known by their letters. */
+/** A PEM key spans several log lines, and the middle ones can only be recognized by being pure base64. */
 const maskLine = (text: string): string =>
   /^[A-Za-z0-9+/]{32,}={0,2}$/.test(text) ? '[secret]' : scrub(text, [])

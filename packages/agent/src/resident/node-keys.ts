@@ -18,7 +18,7 @@ import { readJsonFile } from './read-json-file.ts'
 import { StateFileError } from './state-file-error.ts'
 import { createDurable, makeFolder } from './write-durable.ts'
 
-/** A host's two keys: one to sign with (its identity), one that secrets are sealed to. */
+/** A host's two keys: the signing key, which is its identity, and the key that secrets are sealed to. */
 export type NodeKeys = { readonly node: SigningKey; readonly seal: RawKeyPair }
 
 const KeySchema = z.strictObject({
@@ -30,8 +30,8 @@ type KeyType = z.infer<typeof KeySchema>['type']
 const NAMES: Readonly<Record<string, KeyType>> = { 'node.json': 'ed25519', 'seal.json': 'x25519' }
 
 /**
- * The keys in a folder (0700, files 0600), made where there are none; throws StateFileError where the node
- * key, which is this host's identity, is wrong or missing alone.
+ * Loads the keys from a directory (0700, files 0600), generating them if there are none. Throws
+ * StateFileError if the node key, which is this host's identity, is invalid.
  */
 export const openNodeKeys = (folder: string, log: (line: string) => void = () => undefined): NodeKeys => {
   prepare(folder)
@@ -40,16 +40,16 @@ export const openNodeKeys = (folder: string, log: (line: string) => void = () =>
     create(folder, 'seal.json', generateSealPair())
     create(folder, 'node.json', generateSigningPair())
   } else if (!present.includes('node.json')) {
-    // The node key is made last, so a first start that was cut short left only the seal key, which nobody has
-    // seen.
+    // The node key is created last, so an interrupted first start leaves only a seal key that was never
+    // published.
     create(folder, 'node.json', generateSigningPair())
   }
-  // Who this host is the node key says alone.
+  // Only the node key determines the host's identity.
   const node = signingKey(readPair(`${folder}/node.json`, 'ed25519').secret)
   return { node, seal: openSealKey(folder, log) }
 }
 
-/** It can be made anew: the coordinator seals to the key that it is told of at each connection. */
+/** The seal key can be regenerated, because the agent announces it to the coordinator on each connection. */
 const openSealKey = (folder: string, log: (line: string) => void): RawKeyPair => {
   const path = `${folder}/seal.json`
   try {
@@ -64,7 +64,7 @@ const openSealKey = (folder: string, log: (line: string) => void): RawKeyPair =>
   }
 }
 
-/** The keys in a folder; throws StateFileError where one is missing or wrong. */
+/** Reads the keys from a directory. Throws StateFileError if one is missing or invalid. */
 export const readNodeKeys = (folder: string): NodeKeys => {
   const node = readPair(`${folder}/node.json`, 'ed25519')
   const seal = readPair(`${folder}/seal.json`, 'x25519')

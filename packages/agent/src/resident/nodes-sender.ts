@@ -1,24 +1,29 @@
 import type { NodeSeen, NodesMessage } from '@drover/protocol'
 import { nodePieces } from '../core/node-pieces.ts'
 
-/** What sending nodes needs; `send` resolves when written and rejects where there is no session. */
+/**
+ * Dependencies of the node list reporter. `send` resolves once written and rejects if there is no session.
+ */
 export type NodesSenderOptions = {
   readonly send: (message: NodesMessage) => Promise<void>
-  /** Milliseconds of a clock that never goes back. */
+  /** A monotonic clock, in milliseconds. */
   readonly monotonic: () => number
   readonly onError: (error: unknown) => void
 }
 
 /**
- * Sends the nodes where they changed, where `again` asks for it, or where the last time is too long ago; the
- * number of the reading that holds now, null where there are too many.
+ * Sends the node list if it changed, a resend is forced, or the last send is too old. Returns the current
+ * reading number, or null if there are too many nodes to send.
  */
 export type TellNodes = (nodes: readonly NodeSeen[], again: boolean) => Promise<number | null>
 
-/** So often nodes are sent although nothing changed: a coordinator that dropped them has them again by then. */
+/** An unchanged node list is resent at this interval, in case the coordinator has dropped it. */
 const REPEAT_MS = 30_000
 
-/** A sender of nodes. Rejects where there is no session; then all parts are sent the next time. */
+/**
+ * Creates a node list reporter. It rejects if there is no session, and then sends all chunks on the next
+ * call.
+ */
 export const createTellNodes = (options: NodesSenderOptions): TellNodes => {
   let reading = 0
   let text: string | null = null

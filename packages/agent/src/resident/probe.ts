@@ -7,8 +7,8 @@ type Target = ForAgent<'probe'>['targets'][number]
 type Result = FromAgent<'probed'>['results'][number]
 
 /**
- * Limits: ms that one try may take and that lie between two, tries that may get no answer, and how many
- * targets are dialled at a time.
+ * The timeout of one attempt and the pause between attempts (ms), the max number of timed-out attempts, and
+ * the number of targets dialled in parallel.
  */
 export const PROBE_LIMITS = { tryMs: 2_000, pauseMs: 50, timeouts: 3, atOnce: 32 } as const
 
@@ -21,7 +21,7 @@ const probeOne = async (target: Target, { from, tries }: ForAgent<'probe'>): Pro
     done.length < tries &&
     done.filter(({ outcome }) => outcome === 'timeout').length < PROBE_LIMITS.timeouts
   ) {
-    // A busy host makes single tries slow: some of them, a little apart, meet it when it is not.
+    // A busy host slows down individual attempts. Spacing several out makes it likely that one finds it idle.
     if (done.length > 0) await pause(PROBE_LIMITS.pauseMs)
     done.push(await dial(target))
   }
@@ -34,10 +34,7 @@ const probeOne = async (target: Target, { from, tries }: ForAgent<'probe'>): Pro
   }
 }
 
-/**
- * Connects anew to each target, so many times one after the other, some targets at a time; sends nothing over
- * the connections.
- */
+/** Opens `tries` consecutive TCP connections to each target, several targets in parallel. No data is sent. */
 export const probe = async (asked: ForAgent<'probe'>): Promise<FromAgent<'probed'>> => ({
   id: asked.id,
   results: await someAtATime(asked.targets, PROBE_LIMITS.atOnce, (target) => probeOne(target, asked)),

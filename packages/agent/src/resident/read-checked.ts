@@ -4,13 +4,12 @@ import process from 'node:process'
 import { fromUtf8 } from '@drover/protocol/node'
 import { StateFileError } from './state-file-error.ts'
 
-/** How large a file may be, in bytes, and whether it holds a secret (then nobody but its owner may read it). */
+/** The file's max size in bytes, and whether it holds a secret, in which case only its owner may read it. */
 export type FileRules = { readonly maxBytes: number; readonly secret: boolean }
 
 /**
- * The text of a file that only root (or the user that the agent runs as) can have written: a regular file
- * under one name, not writable by others, in a folder where others cannot replace it. Throws StateFileError
- * for anything else.
+ * Reads a text file that only root or the agent's user can have written: a regular file with one hard link,
+ * not writable by others, in a directory where others can't replace it. Throws StateFileError otherwise.
  */
 export const readChecked = (path: string, rules: FileRules): string => {
   const file = openPlain(path)
@@ -23,7 +22,7 @@ export const readChecked = (path: string, rules: FileRules): string => {
   }
 }
 
-/** Opens without following a link and without waiting for a pipe's other end. */
+/** Opens a file without following a symlink or blocking on a FIFO. */
 const openPlain = (path: string): number => {
   try {
     return openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK)

@@ -4,7 +4,10 @@ import { nearestWord } from '../core/nearest-word.ts'
 import { type FileRules, readChecked } from './read-checked.ts'
 import { StateFileError } from './state-file-error.ts'
 
-/** A checked file read as strict JSON of a schema; throws StateFileError with line or path and reason. */
+/**
+ * Reads a trusted file as strict JSON and validates it against a schema. Throws StateFileError with the line
+ * or key path and the reason.
+ */
 export const readJsonFile = <T>(path: string, schema: z.ZodObject & z.ZodType<T>, rules: FileRules): T => {
   const text = readChecked(path, rules)
   const parsed = parseStrictJson(text, STRICT_JSON_LIMITS)

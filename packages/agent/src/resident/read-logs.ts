@@ -5,7 +5,10 @@ import { cutToChunks } from './cut-to-chunks.ts'
 
 const LINE = 2_000
 
-/** The last lines of a unit's journal, with secrets masked, in chunks that fit a frame; the last one says so. */
+/**
+ * Returns the last lines of a unit's journal, with secrets masked, in chunks that each fit in a frame. The
+ * last chunk has `end` set.
+ */
 export const readLogs = async (
   tools: Pick<ToolsReader, 'read'>,
   asked: ForAgent<'logs.read'>,

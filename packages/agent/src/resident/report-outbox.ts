@@ -3,22 +3,25 @@ import { hasEnded } from '../core/has-ended.ts'
 import type { Orders } from '../runner/executor.ts'
 
 /**
- * What an outbox needs; `send` with `ack` resolves when the coordinator has stored the report, and rejects
- * where the session ends before.
+ * Dependencies of the outbox. With `ack`, `send` resolves once the coordinator has stored the report, and
+ * rejects if the session ends first.
  */
 export type ReportOutboxOptions = {
   readonly orders: Pick<Orders, 'acknowledge' | 'pending'>
   readonly send: (report: OrderReport, ack: boolean) => Promise<void>
 }
 
-/** Reports of orders on their way: ends are sent until they are acknowledged, the rest once. */
+/** Delivers order reports. Final results are resent until acknowledged; other reports are sent once. */
 export type ReportOutbox = {
   readonly deliver: (report: OrderReport) => void
-  /** Sends every unacknowledged end again: when a session opened. */
+  /** Resends every unacknowledged result. Called when a session opens. */
   readonly resend: () => void
 }
 
-/** An outbox over the journal: what is pending is read from there, so nothing is lost with this process. */
+/**
+ * Creates an outbox that reads pending reports from the journal, so that none are lost when the process
+ * exits.
+ */
 export const createReportOutbox = ({ orders, send }: ReportOutboxOptions): ReportOutbox => {
   const inFlight = new Set<string>()
   const deliver = (report: OrderReport): void => {
@@ -27,7 +30,7 @@ export const createReportOutbox = ({ orders, send }: ReportOutboxOptions): Repor
     if (isEnd && inFlight.has(key)) return
     if (isEnd) inFlight.add(key)
     const sent = send(report, isEnd).then(() => (isEnd ? orders.acknowledge(report) : undefined))
-    // What was not taken over is sent again by the next session.
+    // An unacknowledged result is resent in the next session.
     sent
       .catch(() => undefined)
       .finally(() => inFlight.delete(key))

@@ -25,27 +25,29 @@ import { createReportOutbox } from './report-outbox.ts'
 type Messages = typeof TO_AGENT
 type AgentLink = Pick<LinkOptions<Messages>, 'coordinator' | 'keys' | 'store' | 'times'>
 
-/** What the resident process is made of. */
+/** Dependencies of the long-running agent process. */
 export type ResidentOptions = {
   readonly link: AgentLink
-  /** What HELLO says, read anew for each connection. */
+  /** Returns the facts for HELLO. Called for each connection. */
   readonly hello: () => Promise<HelloFacts>
-  /** What the coordinator's questions are answered from. */
+  /** The sources used to answer the coordinator's queries. */
   readonly asked: { readonly logs: LogSources; readonly paths: PathProber; readonly heads: AuditHeads }
   /**
-   * Builds the executor; its reports go to the coordinator, whose clock (ms; null while not known) judges
-   * expiry.
+   * Builds the executor. Its reports go to the coordinator, whose clock (ms, null until known) decides
+   * whether an order has expired.
    */
   readonly orders: (parts: OrdersParts) => Orders
-  /** Builds what reads the facts; while it is at rest (no order is open) it may mend what orders left. */
+  /**
+   * Builds the facts reader. While no order is open, it may also repair drift in what earlier orders set up.
+   */
   readonly facts: (isAtRest: () => boolean) => { readonly read: ReadFacts; readonly stop: () => void }
   readonly collect: (sections: readonly SectionName[], fresh: boolean) => Promise<InventoryLine>
   readonly onLink: (state: LinkState) => void
-  /** Writes one line for people to the log of the unit. */
+  /** Writes one line to the unit's log. */
   readonly log: (line: string) => void
 }
 
-/** What the resident process gives to the executor. */
+/** Callbacks that the resident process passes to the executor. */
 export type OrdersParts = {
   readonly onReport: (report: OrderReport) => void
   readonly serverNow: () => number | null
@@ -53,18 +55,17 @@ export type OrdersParts = {
 
 /** A running agent. */
 export type Resident = {
-  /** Says goodbye; steps that run go on by themselves. */
+  /** Closes the session. Running steps continue in their own units. */
   readonly stop: () => Promise<void>
 }
 
 /**
- * How long, in ms, it must have been quiet before ports and disk are read anew after a step, and addresses
- * after a change: steps follow each other, k3s makes one interface after the other, and each reading is a
- * process.
+ * Debounce delays for re-reading ports and disk after a step, and addresses after a change. Steps come in
+ * series, k3s creates interfaces one by one, and each read costs a process.
  */
 const [STATE_QUIET_MS, NETWORK_QUIET_MS] = [10_000, 2_000]
 
-/** Does something once it has not been asked for a while. */
+/** Runs `work` once there has been no call for `ms`. */
 const whenQuiet = (ms: number, work: () => void): (() => void) => {
   let timer: NodeJS.Timeout | undefined
   return () => {
@@ -74,8 +75,8 @@ const whenQuiet = (ms: number, work: () => void): (() => void) => {
 }
 
 /**
- * Keeps the session, reports facts and inventory, takes orders over. Losing the coordinator changes nothing
- * on the host.
+ * Runs the agent: maintains the session, reports facts and inventory, and accepts orders. Losing the
+ * coordinator changes nothing on the host.
  */
 export const runResident = async (options: ResidentOptions): Promise<Resident> => {
   const parts = assemble(options)
@@ -94,7 +95,7 @@ export const runResident = async (options: ResidentOptions): Promise<Resident> =
   }
 }
 
-/** Parts that send before there is a link meet LinkClosed, as they do between two sessions. */
+/** Components that send before the link exists get LinkClosed, just as they do between sessions. */
 const assemble = (options: ResidentOptions) => {
   const line: { link: Link | null } = { link: null }
   const send = async <T extends ToCoordinator>(t: T, body: FromAgent<T>, ack = false): Promise<void> => {

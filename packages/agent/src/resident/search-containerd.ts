@@ -5,11 +5,11 @@ import { absolutePath, below } from '../host/path.ts'
 import { type LogsFound, newestLines } from './newest-lines.ts'
 
 const FOLDER = absolutePath(`${K3S.data}/agent/containerd`)
-/** What is read of the log at most, in bytes: it has up to 50 MB. */
+/** Only the tail of the log is read, because the file can reach 50 MB. */
 const TAIL = 2_097_152
 const NONE = { text: '', isWhole: true }
 
-/** The last lines of containerd, which has a file of its own, written after `since`. */
+/** Returns the last lines that containerd wrote to its own log file after `since`. */
 export const searchContainerd = async (
   sources: LogSources,
   asked: ForAgent<'logs.search'>,
@@ -29,6 +29,6 @@ export const searchContainerd = async (
   }
 }
 
-/** k3s packs the log away when it has 50 MB, and begins a new one. */
+/** k3s rotates the log when it reaches 50 MB. */
 const hasOlderFiles = async (sources: LogSources): Promise<boolean> =>
   (await sources.list(FOLDER))?.some((name) => name.startsWith('containerd-')) ?? false

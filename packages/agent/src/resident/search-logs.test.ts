@@ -6,7 +6,7 @@ import { searchLogs } from './search-logs.ts'
 const NOW = 1_780_000_000_000
 const etcd = (text: string): string => `{"level":"info","msg":"${text}"}`
 
-/** Seconds before now, and what was written then. */
+/** Journal entries as pairs of age in seconds and text. */
 type Written = readonly (readonly [ago: number, text: string])[]
 
 const hostWith = (

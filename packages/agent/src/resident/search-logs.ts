@@ -7,8 +7,8 @@ import { type LogsFound, newestLines } from './newest-lines.ts'
 import { searchContainerd } from './search-containerd.ts'
 
 /**
- * The last lines of one component of k3s, with secrets masked, in chunks that fit a frame; the last one says
- * whether there are older ones.
+ * Returns the last log lines of one k3s component, with secrets masked, in chunks that each fit in a frame.
+ * The last chunk says whether older lines exist.
  */
 export const searchLogs = async (
   sources: LogSources,
@@ -47,7 +47,10 @@ const searchJournal = async (
 
 const complaint = (stderr: string): LogLine => ({ at: Date.now(), text: stderr.trim(), kind: 'sure' })
 
-/** Where the journal of the host begins, if that cut off what was asked for. */
+/**
+ * Returns the start of the host's journal if it is later than the start of the requested range, otherwise
+ * null.
+ */
 const journalBegin = async (sources: LogSources, since: number): Promise<LogBegin | null> => {
   const isKept = sources.keepsJournal()
   if (since === 0 && isKept) return null

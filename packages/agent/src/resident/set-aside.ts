@@ -3,12 +3,13 @@ import { StateFileError } from './state-file-error.ts'
 
 const asideOf = (path: string): string => `${path}.damaged`
 
-/** Whether a state file was set aside, and nothing has taken its place. */
+/** True if a corrupt state file was renamed to `.damaged` and has not been replaced yet. */
 export const isSetAside = (path: string): boolean => !existsSync(path) && existsSync(asideOf(path))
 
 /**
- * Reads a state file that can be made anew; null where it is missing. One that is not as it must be, after a
- * power cut for instance, is set aside for people to look at, and `log` gets one line of what comes instead.
+ * Reads a state file that can be recreated, returning null if it is missing or invalid. An invalid file, such
+ * as after a power cut, is renamed to `.damaged` for inspection, and `instead` is logged to say what happens
+ * next.
  */
 export const readOrSetAside = <T>(
   path: string,

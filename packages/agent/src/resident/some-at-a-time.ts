@@ -1,4 +1,4 @@
-/** Works through a list with so many under way at most; the results are in its order. */
+/** Maps over a list with limited concurrency, preserving the order of results. */
 export const someAtATime = async <T, R>(
   items: readonly T[],
   atOnce: number,

@@ -1,12 +1,12 @@
 /**
- * A file of configuration or state that is not as it must be: which file, and why. It is never mended or
- * rewritten.
+ * Thrown for an invalid config or state file, with its path and the reason. The reader never repairs or
+ * rewrites the file.
  */
 export class StateFileError extends Error {
   override readonly name = 'StateFileError'
   readonly file: string
   readonly reason: string
-  /** `missing`: there is no such file, as opposed to one that is wrong. */
+  /** `missing` distinguishes a file that doesn't exist from an invalid one. */
   readonly missing: boolean
   constructor(file: string, reason: string, missing = false) {
     super(`${file}: ${reason}`)

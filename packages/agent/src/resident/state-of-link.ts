@@ -15,7 +15,10 @@ const REFUSALS: Readonly<Record<RefuseCode, string>> = {
   busy: 'the coordinator is busy',
 }
 
-/** What the installer and people on the host are told of the link; null where it says nothing new. */
+/**
+ * Converts the link state to the status shown to the installer and to operators on the host. Returns null if
+ * there is nothing new to show.
+ */
 export const stateOfLink = (link: LinkState, proxies: () => Proxies): AgentState | null => {
   switch (link.kind) {
     case 'connecting':
@@ -54,6 +57,6 @@ const through = (url: string, proxies: () => Proxies): string => {
     const proxy = proxyFor(new URL(url), proxies())
     return proxy === null ? '' : ` through the proxy ${shownProxy(proxy)}`
   } catch {
-    return '' // the settings were changed, and spoiled, since the link was opened
+    return '' // The proxy settings became invalid after the link was opened.
   }
 }

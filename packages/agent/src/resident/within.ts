@@ -1,6 +1,6 @@
 /**
- * What `work` resolves to; rejects where it takes longer than `ms`. Nothing is cancelled: what comes later is
- * dropped.
+ * Resolves with the result of `work`, or rejects after `ms`. The work isn't cancelled, and a late result is
+ * discarded.
  */
 export const within = async <T>(what: string, ms: number, work: () => Promise<T>): Promise<T> => {
   const late = Promise.withResolvers<never>()

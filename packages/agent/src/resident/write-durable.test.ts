@@ -8,8 +8,8 @@ import { expect, it } from 'vitest'
 const MODULE = new URL('write-durable.ts', import.meta.url).href
 
 /**
- * Writes 2,000 characters in a process that may write 512 bytes to a file: as on a disk that fills, the first
- * write is short and says so only by its number.
+ * Writes 2,000 characters in a process limited to 512-byte files. As on a filling disk, the first write is
+ * short and signals that only by its byte count.
  */
 const writeWithoutRoom = (path: string): void => {
   const program = `import { writeDurable } from ${JSON.stringify(MODULE)}; writeDurable(${JSON.stringify(path)}, 'x'.repeat(2000), 0o600)`

@@ -12,14 +12,17 @@ import {
 } from 'node:fs'
 import { dirname } from 'node:path'
 
-/** Replaces a file whole: a power cut leaves the old one or the new one, never a part. */
+/** Replaces a file atomically: a power cut leaves either the old or the new content. */
 export const writeDurable = (path: string, text: string, mode: number): void => {
   const fresh = writeBeside(path, text, mode)
   renameSync(fresh, path)
   syncFolder(dirname(path))
 }
 
-/** Makes a file that must not exist; throws (EEXIST) where it does. A power cut leaves all of it or nothing. */
+/**
+ * Creates a file atomically, and throws EEXIST if it exists. A power cut leaves either the complete file or
+ * none.
+ */
 export const createDurable = (path: string, text: string, mode: number): void => {
   const fresh = writeBeside(path, text, mode)
   try {
@@ -30,7 +33,7 @@ export const createDurable = (path: string, text: string, mode: number): void =>
   }
 }
 
-/** Makes a folder with this mode; one that exists is left as it is. */
+/** Creates a directory with the given mode. An existing one is left unchanged. */
 export const makeFolder = (path: string, mode: number): void => {
   mkdirSync(path, { recursive: true, mode })
 }
@@ -44,7 +47,7 @@ const writeBeside = (path: string, text: string, mode: number): string => {
     mode,
   )
   try {
-    // writeSync may write less than all of it without an error, on a full disk for instance
+    // Not writeSync, which may write only part of the data without an error, for example on a full disk.
     writeFileSync(file, text)
     fsyncSync(file)
   } catch (error) {

@@ -14,12 +14,12 @@ import { fenceFault, raiseFences, readFences } from './fences.ts'
 import { readDenial } from './gate.ts'
 
 /**
- * The coordinator's signing key, or all that it has had: orders that are under way may have an older
- * signature. Who brings an order proves the newest one in any case.
+ * The coordinator's signing key, or all keys it has had, since orders in flight may carry an older signature.
+ * The session that delivers an order always proves the newest key.
  */
 export type OrderKeys = VerifyKey | readonly VerifyKey[]
 
-/** Who this host is, whom it obeys, and what time the coordinator's clock says (ms; null while not known). */
+/** This host's identity, the coordinator's keys, and the coordinator's clock (ms, null until known). */
 export type AcceptOptions = {
   readonly host: HostWriter
   readonly hostId: HostId
@@ -28,14 +28,14 @@ export type AcceptOptions = {
 }
 
 /**
- * An order that may be carried out, or why not. `order` is null where the signature did not hold: then
- * nothing in it is believed.
+ * An order that may be executed, or the reason it was refused. `order` is null if the signature is invalid,
+ * because its content can't be trusted then.
  */
 export type Accepted =
   | { readonly ok: true; readonly order: TypedOrder }
   | { readonly ok: false; readonly order: Order | null; readonly code: ErrorCode; readonly message: string }
 
-/** Verifies the signature over the exact bytes, then reads them; null where either fails. */
+/** Verifies the signature over the exact bytes, then parses them. Returns null if either fails. */
 export const readOrder = (signed: SignedOrderText, keys: OrderKeys): Order | null => {
   for (const key of 'publicKey' in keys ? [keys] : keys) {
     const opened = openOrder(signed, key, OrderSchema)
@@ -60,8 +60,8 @@ const FENCE_SAID = {
 } as const
 
 /**
- * Judges an order whose signature holds: audience, epoch, fence, expiry by the coordinator's clock, kind and
- * params, policy and VETO, claim. An order that is accepted raises the fences on disk before this resolves.
+ * Validates a verified order: audience, epoch, fence, expiry by the coordinator's clock, kind and params,
+ * policy and VETO, and claim. For an accepted order, the fences are raised on disk before this resolves.
  */
 export const acceptOrder = async (order: Order, options: AcceptOptions): Promise<Accepted> => {
   const { host, hostId, serverNow } = options

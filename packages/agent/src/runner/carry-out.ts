@@ -7,25 +7,28 @@ import { endReport, type Entry, type OrderBook, readSaid } from './order-book.ts
 import { orderIn } from './order-in.ts'
 import { UNDO_TIME } from './run-verbs.ts'
 
-/** What carrying attempts out needs. */
+/** Dependencies for launching and monitoring the child processes that execute orders. */
 export type CarryOptions = {
-  /** Folder of the journals. */
+  /** The journal directory. */
   readonly dir: string
   readonly launcher: Launcher
   readonly coordinatorKey: () => OrderKeys
-  /** Called for each new state of an order; ended states are also in `pending` until they are acknowledged. */
+  /**
+   * Called for each state change of an order. Final states also stay in `pending` until they are
+   * acknowledged.
+   */
   readonly onReport: (report: OrderReport) => void
-  /** Called with a text for the log, such as an order whose signature does not hold. */
+  /** Called with a line for the log, for example about an order with an invalid signature. */
   readonly onTrouble: (text: string) => void
-  /** Milliseconds between two looks at a running step. */
+  /** The interval between polls of a running step. */
   readonly lookEveryMs?: number
-  /** Lets so many ms go by; by a timer unless given. */
+  /** Sleeps for the given time. Defaults to a real timer. */
   readonly pause?: (ms: number) => Promise<void>
-  /** Called around each record that this process writes; for tests. */
+  /** A test hook, called before and after each journal record that this process writes. */
   readonly hook?: AppendHook
 }
 
-/** Whoever carries attempts out: how, from which journals, and for how long. */
+/** The context for supervising attempts: options, journals and the stop flag. */
 export type Carrier = {
   readonly options: CarryOptions
   readonly book: OrderBook
@@ -33,17 +36,20 @@ export type Carrier = {
 }
 
 const MOST_LAUNCHES = 5
-/** Starts that systemd refused or did not answer to; about eight minutes with the pauses between them. */
+/**
+ * The limit on starts that systemd refuses or doesn't answer. With the backoff, this takes about eight
+ * minutes.
+ */
 const MOST_STARTS = 20
 const LOOK = 250
 /**
- * Each so many looks systemd is asked whether the child is still there: to ask starts a program, and its
- * journal tells its end.
+ * Only every Nth poll asks systemd whether the child is alive, because that spawns a process and the journal
+ * already shows the result.
  */
 const ASK_EACH = 8
 const TRY_AGAIN = { leastMs: 1000, mostMs: 30_000 } as const
 
-/** Says on the host and to the coordinator what is in the way, and waits a while, longer from time to time. */
+/** Logs the error, reports it to the coordinator, and waits with exponential backoff. */
 export const waitAfter = async (
   of: Carrier,
   id: AttemptId,
@@ -63,9 +69,9 @@ export const waitAfter = async (
 }
 
 /**
- * Launches an attempt's child until its journal has an end, and reports what it says meanwhile. A child that
- * ended without a result counts as a launch, one that could not be started does not: then nothing was tried
- * on the host.
+ * Launches an attempt's child process until its journal has a result, and relays its progress. A child that
+ * exits without a result counts against the launch limit. One that couldn't be started doesn't, because
+ * nothing ran on the host.
  */
 export const carryOut = async (of: Carrier, id: AttemptId): Promise<void> => {
   let [launches, refused, why] = [0, 0, '']
@@ -87,7 +93,9 @@ export const carryOut = async (of: Carrier, id: AttemptId): Promise<void> => {
   }
 }
 
-/** Starts the child unless it is there; why it could not be started, or null. */
+/**
+ * Starts the child unless it is already running. Returns the error text if the start fails, otherwise null.
+ */
 const startWhereGone = async (of: Carrier, entry: Entry): Promise<string | null> => {
   const { launcher } = of.options
   if (await launcher.isRunning(entry.id)) return null
@@ -110,7 +118,7 @@ const stepTime = (of: Carrier, entry: Entry): number => {
   }
 }
 
-/** An order that no longer verifies gets a child too: that ends it with the reason. */
+/** An order that no longer verifies also gets a child, which fails it with the reason. */
 const limitOf = (of: Carrier, entry: Entry): number => stepTime(of, entry) + UNDO_TIME + 30_000
 
 const byTimer = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms))
@@ -118,7 +126,7 @@ const byTimer = (ms: number): Promise<void> => new Promise((resolve) => setTimeo
 const pause = ({ options: { pause: wait = byTimer, lookEveryMs } }: Carrier, ms: number): Promise<void> =>
   wait(Math.min(ms, lookEveryMs ?? ms))
 
-/** Looks at a running child until it is gone; reports each new thing that it says. */
+/** Polls a running child until it ends, reporting each change in its progress. */
 const follow = async (of: Carrier, id: AttemptId): Promise<void> => {
   const { launcher, onReport, dir } = of.options
   let said = ''

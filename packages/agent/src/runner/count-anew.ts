@@ -1,5 +1,5 @@
 /**
- * Where a count goes on that was lost: higher than any before. One that fell would look like a host that was
- * rolled back.
+ * The value from which a lost counter restarts, higher than any earlier one. A decreasing counter would look
+ * like a host that was rolled back.
  */
 export const countAnew = (): number => Math.floor(Date.now() / 1000)

@@ -1,16 +1,16 @@
 import type { AttemptId } from './journal.ts'
 import type { Entry } from './order-book.ts'
 
-/** An attempt as one word. */
+/** A unique string key for an attempt. */
 export const keyOf = (id: AttemptId): string => `${id.order}-${String(id.attempt)}`
 
-/** When an order came, by the host's clock (ms); 0 where nothing is known of it. */
+/** When the order arrived, in ms by the host's clock, or 0 if unknown. */
 export const arrival = ({ records: [first] }: Entry): number =>
   first?.type === 'RECEIVED' || first?.type === 'FIRED' ? first.at : 0
 
-/** Compares by arrival: what came first is carried out first. */
+/** Sorts by arrival time, which is also the order of execution. */
 export const byArrival = (a: Entry, b: Entry): number => arrival(a) - arrival(b)
 
-/** True for an order that has begun and has no end. */
+/** True if the order is in the journal and has no result yet. */
 export const isOpen = (entry: Entry): boolean =>
   entry.corrupt === null && entry.state.at !== 'ended' && entry.state.at !== 'empty'

@@ -28,7 +28,7 @@ afterEach(() => {
   dropRoot(now().root)
 })
 
-/** Runs the child in this process, by the same code; `die` lets it end without having done anything. */
+/** Runs the child's real code in this process. `die` makes it exit without doing anything. */
 const launcher = (starts: AttemptId[], die = (): boolean => false): Launcher => {
   const running = new Set<string>()
   return {

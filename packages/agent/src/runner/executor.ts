@@ -11,33 +11,38 @@ import { endReport, type Entry, openOrderBook, type OrderBook } from './order-bo
 import { type AttemptQueue, createQueue } from './queue.ts'
 import { sweepUndo } from './sweep-undo.ts'
 
-/** What the resident half needs to take orders and have them carried out. */
+/** Dependencies for accepting and executing orders in the resident process. */
 export type ExecutorOptions = AcceptOptions & CarryOptions
 
-/** Takes orders, runs them one after the other in children, and answers for them until they are acknowledged. */
+/**
+ * Accepts orders, runs them one at a time in child processes, and keeps their results until they are
+ * acknowledged.
+ */
 export type Executor = {
-  /** Goes on with what an earlier process left, then with new orders. */
+  /** Resumes the orders left by an earlier process, then handles new ones. */
   readonly start: () => void
-  /** Takes a signed order over: durable in the journal (or refused for good) when it resolves. */
+  /** Accepts a signed order. On resolve it is durable in the journal, or permanently refused. */
   readonly submit: (signed: SignedOrderText) => Promise<void>
   /**
-   * Takes an order of the host's own schedule: durable in the journal when it resolves. Throws where it could
-   * not be written down.
+   * Accepts a job from the host's own schedule. On resolve it is durable in the journal; throws if it
+   * couldn't be written.
    */
   readonly fire: (firing: Firing) => Promise<void>
-  /** What the journals know of a firing; null where they know nothing. */
+  /** Returns the journaled attempts of a scheduled job, or null if there are none. */
   readonly tried: (firing: Firing) => Tried | null
-  /** The coordinator has stored how this order ended. */
+  /** Records that the coordinator has stored this order's result. */
   readonly acknowledge: (ended: AttemptId) => void
-  /** Reports of ended orders that nobody has acknowledged. */
+  /** Reports of finished orders that haven't been acknowledged. */
   readonly pending: () => readonly OrderReport[]
-  /** How many orders wait or are carried out; each heartbeat asks, so no journal is read for it. */
+  /** The number of queued or running orders. Every heartbeat calls this, so it reads no journal. */
   readonly open: () => number
-  /** Looks no further; running steps go on without it. */
+  /** Stops polling. Running steps continue in their own units. */
   readonly stop: () => void
 }
 
-/** What the session with the coordinator needs of it; orders outlive sessions and the process itself. */
+/**
+ * The part of the executor that the coordinator session uses. Orders outlive sessions and the process itself.
+ */
 export type Orders = Omit<Executor, 'fire' | 'tried'>
 
 const KEEP = 200
@@ -46,13 +51,13 @@ type Inner = {
   readonly options: ExecutorOptions
   readonly book: OrderBook
   readonly queue: AttemptQueue
-  /** The order that is being taken over, and those that wait for it. */
+  /** The promise chain that serializes submissions. */
   taking: Promise<void>
-  /** Attempts whose journal is corrupt: shown once, never touched. */
+  /** Attempts with a corrupt journal. Each is reported once and never modified. */
   readonly broken: Set<string>
 }
 
-/** Builds the executor over a folder of journals; nothing happens before `start`. */
+/** Creates the executor for a journal directory. Nothing runs until `start` is called. */
 export const createExecutor = (options: ExecutorOptions): Executor => {
   let stopped = false
   const carrier: Carrier = {
@@ -117,7 +122,7 @@ const acknowledge = (inner: Inner, id: AttemptId): void => {
   tidy(inner)
 }
 
-/** Old journals that cannot be removed take room and harm nothing else. */
+/** A failure is only logged, because old journals cost disk space and nothing else. */
 const tidy = (inner: Inner): void => {
   try {
     inner.book.compact(KEEP)
@@ -126,7 +131,10 @@ const tidy = (inner: Inner): void => {
   }
 }
 
-/** One after the other: a session that ended may still be at it when the next one brings the same order. */
+/**
+ * Runs submissions one at a time, because a closed session may still be submitting an order when the next
+ * session delivers it again.
+ */
 const inTurn = (inner: Inner, take: () => Promise<void>): Promise<void> => {
   const taken = inner.taking.then(take)
   inner.taking = taken.catch(() => undefined)
@@ -160,15 +168,15 @@ const submit = async (inner: Inner, signed: SignedOrderText): Promise<void> => {
   }
 }
 
-/** Answers for an order that is in its journal already. */
+/** Reports the state of an order that is already journaled, and queues it if it is still open. */
 const goOn = (inner: Inner, entry: Entry): void => {
   inner.options.onReport(endReport(entry) ?? { ...entry.id, state: 'received' })
   if (isOpen(entry)) inner.queue.push(entry.id)
 }
 
 /**
- * Refuses an order in one record, or writes down that it was received: between two records a power cut would
- * turn the one into the other.
+ * Journals the order as either refused or received in a single record. With two records, a power cut between
+ * them could turn a refused order into a received one.
  */
 const takeOver = async (inner: Inner, order: Order, signed: SignedOrderText): Promise<void> => {
   const { options, book } = inner
@@ -188,13 +196,16 @@ const takeOver = async (inner: Inner, order: Order, signed: SignedOrderText): Pr
 }
 
 /**
- * Later than every order before, whatever the clock of the host was set to meanwhile: what came first is
- * carried out first.
+ * Returns a time later than all earlier orders, even if the host's clock was set back, so that orders run in
+ * arrival order.
  */
 const arrivalNow = (inner: Inner): number =>
   Math.max(Date.now(), ...inner.book.all().map((entry) => arrival(entry) + 1))
 
-/** Nothing is begun that could not be written down: the coordinator is told why, and the session goes on. */
+/**
+ * An order that couldn't be journaled is never started. The coordinator gets the reason, and the session
+ * continues.
+ */
 const notTaken = (inner: Inner, id: AttemptId, error: unknown): void => {
   const message = error instanceof Error ? error.message : String(error)
   inner.options.onTrouble(`couldn't take over ${keyOf(id)}: ${message}`)

@@ -16,7 +16,7 @@ const FencesSchema = z.strictObject({
 export type Fences = z.infer<typeof FencesSchema>
 
 /**
- * Reads the fences; none seen yet is epoch 0. Throws step.journal where the file is damaged: guessing would
+ * Reads the fences, defaulting to epoch 0. Throws step.journal if the file is corrupt, because guessing would
  * let old orders in.
  */
 export const readFences = async (host: HostReader): Promise<Fences> => {
@@ -29,7 +29,10 @@ export const readFences = async (host: HostReader): Promise<Fences> => {
   }
 }
 
-/** Which of an order's two counters is lower than one seen before; fences of an earlier epoch no longer count. */
+/**
+ * Returns the error code if the order's epoch or fence is lower than one seen before, otherwise null. Fences
+ * from an earlier epoch are ignored.
+ */
 export const fenceFault = (
   fences: Fences,
   order: Pick<Order, 'epoch' | 'fence'>,
@@ -38,7 +41,10 @@ export const fenceFault = (
   return order.fence.value < (fences.fences[order.fence.resource] ?? 0) ? 'order.fence' : null
 }
 
-/** With an order's counters where they are higher, else the same; a higher epoch begins its fences anew. */
+/**
+ * Returns the fences raised to the order's epoch and fence, or the same object if those aren't higher. A
+ * higher epoch resets the fences.
+ */
 export const raised = (seen: Fences, { epoch, fence }: Pick<Order, 'epoch' | 'fence'>): Fences => {
   const { resource, value } = fence
   const isNewEpoch = epoch > seen.epoch
@@ -46,11 +52,11 @@ export const raised = (seen: Fences, { epoch, fence }: Pick<Order, 'epoch' | 'fe
   return { epoch, fences: { ...(isNewEpoch ? {} : seen.fences), [resource]: value } }
 }
 
-/** Keeps the fences; durable when it resolves. */
+/** Writes the fences durably. */
 export const writeFences = (host: HostWriter, fences: Fences): Promise<void> =>
   host.files.write(FILE, `${JSON.stringify(fences)}\n`, 0o600)
 
-/** Remembers an order's counters where they are higher; durable when it resolves. */
+/** Durably records the order's epoch and fence if they are higher than the stored ones. */
 export const raiseFences = async (host: HostWriter, order: Pick<Order, 'epoch' | 'fence'>): Promise<void> => {
   const seen = await readFences(host)
   const next = raised(seen, order)

@@ -40,7 +40,7 @@ afterEach(() => {
   dropRoot(now().root)
 })
 
-/** The child in this process, by the same code; `wait` holds it back. */
+/** Runs the child's real code in this process, once `wait` resolves. */
 const executorOf = (wait: Promise<unknown> = Promise.resolve()): Executor => {
   const { root, reports, starts, troubles, open } = now()
   const running = new Set<string>()

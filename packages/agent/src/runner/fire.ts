@@ -15,7 +15,7 @@ import { readDenial } from './gate.ts'
 import type { AttemptId } from './journal.ts'
 import type { Entry, OrderBook } from './order-book.ts'
 
-/** What taking a firing over needs; `at` is its time of arrival (ms). */
+/** Dependencies for journaling a scheduled job. `at` returns its arrival time in ms. */
 export type FireOptions = {
   readonly host: HostWriter
   readonly hostId: HostId
@@ -25,14 +25,14 @@ export type FireOptions = {
 }
 
 /**
- * What failed is tried again; what was done or cannot be read is not, nor a snapshot that was forbidden:
- * somebody meant it.
+ * Failed jobs are retried. A job that succeeded or has an unreadable journal is not, nor is a refused
+ * snapshot, because the refusal was deliberate.
  */
 const MOST_ATTEMPTS: Readonly<Record<Firing['what'], number>> = { sched: MOST_TRIES, prune: 99, tidy: 1 }
 
 const hasFailed = ({ state }: Entry): boolean => state.at === 'ended' && state.end.type === 'FAILED'
 
-/** True where nothing was begun, not even refused. */
+/** True if the attempt has no journal records, not even a refusal. */
 const isFree = (known: Entry | null): boolean =>
   known === null || (known.corrupt === null && known.state.at === 'empty')
 
@@ -46,7 +46,7 @@ const freeAttempt = (book: OrderBook, firing: Firing, order: AttemptId['order'])
   return null
 }
 
-/** What the journals know of a firing; null where none is there. */
+/** Returns the journaled attempts of a scheduled job, or null if there are none. */
 export const triedOf = (book: OrderBook, firing: Firing): Tried | null => {
   const order = firingId(firing)
   let last: Entry | null = null
@@ -58,15 +58,14 @@ export const triedOf = (book: OrderBook, firing: Firing): Tried | null => {
   return last === null ? null : { attempts: last.id.attempt, failed: hasFailed(last) }
 }
 
-/** By what is there: a cluster may have gone over to etcd since its schedules were ordered. */
+/** Detected from disk, because the cluster may have migrated to etcd since its schedules were set. */
 const datastoreOn = async (host: HostWriter): Promise<Datastore> =>
   (await host.files.has(DATASTORE.member)) ? 'etcd' : 'sqlite'
 
 /**
- * Writes an order of the host's own schedule into its journal, as the one of the coordinator is, but without
- * a signature: only this process calls it, and what comes over the wire never gets here. Asks policy and VETO
- * as for any order. Gives the attempt to carry out, or null where there is nothing to do: the firing is
- * known, or it was refused.
+ * Journals a scheduled job like an order from the coordinator, but unsigned, since only this process calls it
+ * and network input never gets here. Policy and VETO apply as for any order. Returns the attempt to execute,
+ * or null if the job is already journaled or was refused.
  */
 export const takeFiring = async (firing: Firing, options: FireOptions): Promise<AttemptId | null> => {
   const { host, hostId, book, onReport } = options

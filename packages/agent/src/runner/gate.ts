@@ -32,15 +32,14 @@ const loadPolicy = async (host: HostReader): Promise<PolicyFile> => {
   }
 }
 
-/** The class of an order's step. */
 export const classOf = (order: TypedOrder): StepClass => {
   const definition = STEPS[order.kind] as { readonly class: (params: unknown) => StepClass }
   return definition.class(order.params)
 }
 
 /**
- * Reads policy and VETO of the host anew and says why a step of this kind and class may not change anything
- * now; null where it may.
+ * Re-reads the host's policy and VETO files. Returns why a step of this kind and class is denied, or null if
+ * it is allowed.
  */
 export const readRefusal = async (
   host: HostReader,
@@ -49,6 +48,6 @@ export const readRefusal = async (
 ): Promise<Denial | null> =>
   judge({ kind, class: stepClass, file: await loadPolicy(host), veto: await host.files.has(VETO) })
 
-/** Says why the order's step may not change anything now; null where it may. */
+/** Returns why the host's policy or VETO file denies the order's step, or null if it is allowed. */
 export const readDenial = (host: HostReader, order: TypedOrder): Promise<Denial | null> =>
   readRefusal(host, order.kind, classOf(order))

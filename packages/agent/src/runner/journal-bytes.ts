@@ -3,7 +3,7 @@ import { type JournalRecord, readRecord, RECORD_TYPES } from '../core/journal-re
 
 const HEAD = 8
 const LEAST = 3
-/** Largest record in bytes behind its head. */
+/** The max size of a record, excluding its header. */
 export const MAX_RECORD = 1_048_576
 
 /** One record as it is on disk: length of the rest (u32 BE), crc32 of the rest (u32 BE), type (u8), JSON. */
@@ -30,15 +30,15 @@ const wholeAt = (bytes: Buffer, at: number): Found | null => {
   return crc32(rest) === bytes.readUInt32BE(at + 4) ? { rest, next } : null
 }
 
-/** True where some whole record begins behind `from`: then what is broken before it is no torn tail. */
+/** True if a valid record starts after `from`. The damage before it is then corruption, not a torn write. */
 const recordBehind = (bytes: Buffer, from: number): boolean => {
   for (let at = from; at + HEAD + LEAST <= bytes.length; at += 1) if (wholeAt(bytes, at) !== null) return true
   return false
 }
 
 /**
- * Records of a journal, and where its last whole record ends; `corrupt` where something in the middle is
- * broken.
+ * A journal's records and the offset at which the last valid one ends. `corrupt` is set if there is damage in
+ * the middle.
  */
 export type ReadJournal = {
   readonly records: readonly JournalRecord[]
@@ -54,7 +54,7 @@ const parseBody = (rest: Buffer): JournalRecord | null => {
   }
 }
 
-/** Reads all records; a torn tail is left out, since it was never promised. */
+/** Decodes all records. A torn write at the end is ignored, because it was never acknowledged. */
 export const readRecords = (bytes: Buffer): ReadJournal => {
   const records: JournalRecord[] = []
   let at = 0

@@ -8,12 +8,15 @@ const FILE = absolutePath('/var/lib/drover/journal-head.json')
 const HeadSchema = z.strictObject({ count: z.int().min(0), hash: z.string().nullable() })
 
 /**
- * How many orders this host ever took over, and a SHA-256 chain over their bytes: a host that was rolled back
- * shows an older one.
+ * The number of orders this host has ever accepted, and a SHA-256 chain over their bytes. A host that was
+ * rolled back shows an older head.
  */
 export type JournalHead = z.infer<typeof HeadSchema>
 
-/** Reads the head; nothing taken over yet is count 0. A damaged file has it counted anew. */
+/**
+ * Reads the journal head; the count is 0 before the first order. If the file is corrupt, the count restarts
+ * from a higher value.
+ */
 export const readHead = async (host: HostReader): Promise<JournalHead> => {
   const bytes = await host.files.read(FILE)
   if (bytes === null) return { count: 0, hash: null }
@@ -24,7 +27,7 @@ export const readHead = async (host: HostReader): Promise<JournalHead> => {
   }
 }
 
-/** Counts one more order by its text on the wire; durable when it resolves. */
+/** Durably adds one order, given as its wire text, to the count and the hash chain. */
 export const advanceHead = async (host: HostWriter, order: string): Promise<void> => {
   const { count, hash } = await readHead(host)
   const next = createHash('sha256')

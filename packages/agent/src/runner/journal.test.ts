@@ -84,7 +84,7 @@ const encodeUnknown = (body: Buffer): Buffer => {
   return Buffer.concat([head, body])
 }
 
-/** CRC-32 (IEEE 802.3), written out so that the file format is held against something other than itself. */
+/** A separate CRC-32 (IEEE 802.3) implementation, so that the file format isn't checked against itself. */
 const crcOf = (bytes: Uint8Array): number => {
   let crc = 0xffffffff
   for (const byte of bytes) {

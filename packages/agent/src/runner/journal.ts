@@ -13,13 +13,10 @@ import { DroverError, type OrderId, OrderIdSchema } from '@drover/protocol'
 import type { JournalRecord } from '../core/journal-record.ts'
 import { encodeRecord, readRecords } from './journal-bytes.ts'
 
-/** Called before a record is written and after it is durable: where tests cut the power. */
+/** Called before a record is written and after it is durable. Tests use it to simulate power cuts. */
 export type AppendHook = (when: 'before' | 'after', record: JournalRecord) => void
 
-/**
- * The journal of one attempt of one order: what was promised and done, in order, each record on disk before
- * the next act.
- */
+/** The write-ahead log of one attempt of an order. Each record is on disk before the next action starts. */
 export type Journal = {
   readonly path: string
   readonly records: () => readonly JournalRecord[]
@@ -28,13 +25,13 @@ export type Journal = {
   readonly close: () => void
 }
 
-/** Which order and which attempt a journal file is of. */
+/** Identifies one attempt of an order. */
 export type AttemptId = { readonly order: OrderId; readonly attempt: number }
 
 /** Name of an attempt's journal file. */
 export const journalName = (id: AttemptId): string => `${id.order}-${String(id.attempt)}.jnl`
 
-/** The attempt of a journal file's name, or null for any other file. */
+/** Parses a journal file name into its attempt. Returns null for any other file. */
 export const attemptOf = (name: string): AttemptId | null => {
   const [, order = '', attempt = ''] = /^(.+)-([1-9]\d{0,8})\.jnl$/.exec(name) ?? []
   const id = OrderIdSchema.safeParse(order)
@@ -63,8 +60,8 @@ const syncFolder = (folder: string): void => {
 }
 
 /**
- * Reads a journal without opening it for writing; a torn tail is passed over. Throws step.journal where it is
- * corrupt.
+ * Reads a journal without opening it for writing, ignoring a torn write at the end. Throws step.journal if it
+ * is corrupt.
  */
 export const readJournal = (path: string): readonly JournalRecord[] => {
   const read = readRecords(orFault(path, "can't be read", () => readFileSync(path)))
@@ -72,7 +69,10 @@ export const readJournal = (path: string): readonly JournalRecord[] => {
   return read.records
 }
 
-/** Opens (or makes) an attempt's journal, cuts a torn tail off, refuses a corrupt one and leaves it as it is. */
+/**
+ * Opens or creates an attempt's journal and truncates a torn write at the end. A corrupt journal is rejected
+ * and left unchanged.
+ */
 export const openJournal = (folder: string, id: AttemptId, hook: AppendHook = () => undefined): Journal => {
   const path = `${folder}/${journalName(id)}`
   return orFault(path, "can't be opened", () => {
@@ -86,7 +86,7 @@ export const openJournal = (folder: string, id: AttemptId, hook: AppendHook = ()
       syncFolder(folder)
       return appendTo({ path, fd, hook, end: read.end, records: [...read.records] })
     } catch (error) {
-      closeSync(fd) // it is tried again for as long as a disk is full: no file may stay open each time
+      closeSync(fd) // Opening is retried for as long as the disk is full, so the descriptor must not leak.
       throw error
     }
   })

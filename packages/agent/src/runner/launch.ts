@@ -3,7 +3,10 @@ import type { ToolsWriter } from '../host/tools.ts'
 import { isStopped, type UnitsReader } from '../host/units.ts'
 import type { AttemptId } from './journal.ts'
 
-/** Starts the child that carries an order out and tells whether it is still there; it outlives the agent. */
+/**
+ * Starts the child process that executes an order, and checks whether it is still running. The child outlives
+ * the agent.
+ */
 export type Launcher = {
   readonly start: (id: AttemptId, limitMs: number) => Promise<void>
   readonly isRunning: (id: AttemptId) => Promise<boolean>
@@ -21,8 +24,8 @@ const PROPERTIES = [
 ] as const
 
 /**
- * What no step does, whoever wrote its order. Options that give a unit a view of its own of the files are
- * none for steps: what they write, mount and unmount has to be the host's.
+ * Restrictions on every step, whatever its order says. Options that give the unit a private file system view
+ * can't be used, because steps must write, mount and unmount on the host itself.
  */
 const PROTECTIONS = [
   'LockPersonality=yes',

@@ -7,7 +7,7 @@ import type { FenceSources } from './mend-fences.ts'
 
 const CLAIMING: readonly string[] = ['k3s.adopt', 'k3s.config', 'k3s.restore', 'k3s.set-aside']
 
-/** What an order promises the host to; null for a step that leaves the claim as it is. */
+/** Returns the claim that an order writes, or null if its step doesn't change the claim. */
 const claimIn = ({ kind, params }: Order): Claim | null => {
   const { claim, ...own } = params as { readonly claim?: unknown } & Readonly<Record<string, unknown>>
   const { cluster, incarnation, seed } = own
@@ -16,8 +16,8 @@ const claimIn = ({ kind, params }: Order): Claim | null => {
 }
 
 /**
- * Where the claim is damaged, the host takes no order. So it is read again out of the last order that was
- * carried out and made one.
+ * Rebuilds a corrupt claim from the last successful order that wrote one. A host with a corrupt claim refuses
+ * all orders.
  */
 export const mendClaim = async (
   host: HostWriter,

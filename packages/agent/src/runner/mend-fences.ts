@@ -4,7 +4,7 @@ import { type OrderKeys, readOrder } from './accept-order.ts'
 import { raised, readFences, writeFences } from './fences.ts'
 import type { OrderBook } from './order-book.ts'
 
-/** Which orders are known, who signed them, the epoch of the last session, and who is told. */
+/** The journaled orders, the keys that signed them, the epoch of the last session, and a logger. */
 export type FenceSources = {
   readonly book: Pick<OrderBook, 'all'>
   readonly coordinator: OrderKeys
@@ -13,8 +13,8 @@ export type FenceSources = {
 }
 
 /**
- * Where the file with the highest counters is damaged, they are read again out of the orders that this host
- * has had, and of its last session: no older order than those is let in.
+ * Rebuilds a corrupt fences file from the host's journaled orders and the epoch of its last session, so that
+ * older orders are still refused.
  */
 export const mendFences = async (host: HostWriter, sources: FenceSources): Promise<void> => {
   try {

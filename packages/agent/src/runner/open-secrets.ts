@@ -2,8 +2,8 @@ import { DroverError, sealContextOf, STEPS, type TypedOrder } from '@drover/prot
 import { fromText, fromUtf8, openSealed } from '@drover/protocol/node'
 
 /**
- * Opens the sealed secrets that an order's step names; throws step.secret where one is missing or not for
- * this host.
+ * Decrypts the sealed secrets that an order's step needs. Throws step.secret if one is missing or wasn't
+ * sealed for this host.
  */
 export const openSecrets = async (
   order: TypedOrder,

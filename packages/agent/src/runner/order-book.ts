@@ -12,7 +12,7 @@ import {
   readJournal,
 } from './journal.ts'
 
-/** One attempt of an order as the folder of journals knows it; `corrupt` says why its journal cannot be read. */
+/** One attempt of an order, as read from its journal. `corrupt` says why the journal can't be read. */
 export type Entry = {
   readonly id: AttemptId
   readonly records: readonly JournalRecord[]
@@ -20,15 +20,15 @@ export type Entry = {
   readonly corrupt: string | null
 }
 
-/** The folder of journals: one file per attempt of an order. */
+/** The journal directory, with one file per attempt of an order. */
 export type OrderBook = {
   readonly folder: string
   readonly all: () => readonly Entry[]
   readonly find: (id: AttemptId) => Entry | null
-  /** Appends records to an attempt's journal, making it where there is none. */
+  /** Appends records to an attempt's journal, creating it if needed. */
   readonly append: (id: AttemptId, records: readonly JournalRecord[]) => void
   readonly open: (id: AttemptId) => Journal
-  /** Removes the oldest acknowledged journals beyond `keep`; never one that is not acknowledged. */
+  /** Removes the oldest acknowledged journals beyond `keep`. Unacknowledged journals are never removed. */
   readonly compact: (keep: number) => void
 }
 
@@ -46,10 +46,10 @@ const readEntry = (folder: string, id: AttemptId): Entry => {
   }
 }
 
-/** A folder that somebody took away meanwhile holds nothing; the next journal makes it again. */
+/** A deleted directory counts as empty. The next journal recreates it. */
 const namesIn = (folder: string): readonly string[] => (existsSync(folder) ? readdirSync(folder) : [])
 
-/** Opens the folder (0700), making it where it is missing; `hook` is for tests. */
+/** Opens the journal directory (0700), creating it if needed. `hook` is for tests. */
 export const openOrderBook = (folder: string, hook?: AppendHook): OrderBook => {
   mkdirSync(folder, { recursive: true, mode: 0o700 })
   const ids = (): readonly AttemptId[] =>
@@ -90,7 +90,7 @@ export const openOrderBook = (folder: string, hook?: AppendHook): OrderBook => {
 
 const isAcknowledged = (state: StepState): boolean => state.at === 'ended' && state.acknowledged
 
-/** The report of an attempt's end, or null while it has none. */
+/** The report of an attempt's result, or null if it hasn't finished. */
 export const endReport = ({ id, state }: Pick<Entry, 'id' | 'state'>): OrderReport | null => {
   if (state.at !== 'ended') return null
   const { end } = state
@@ -103,7 +103,10 @@ export const endReport = ({ id, state }: Pick<Entry, 'id' | 'state'>): OrderRepo
   return { ...id, state: 'failed', code, message, evidence: end.evidence.slice(0, 8000), undone, elapsedMs }
 }
 
-/** What the child last said of itself (a small file beside the journal, not fsynced), or null. */
+/**
+ * Reads the child's latest progress report from a small, unsynced file next to the journal. Returns null if
+ * there is none.
+ */
 export const readSaid = (folder: string, id: AttemptId): OrderReport | null => {
   try {
     const value: unknown = JSON.parse(readFileSync(saidPath(folder, id), 'utf8'))
@@ -114,6 +117,6 @@ export const readSaid = (folder: string, id: AttemptId): OrderReport | null => {
   }
 }
 
-/** Where the child says how far it is. */
+/** The path of the file in which the child process reports its progress. */
 export const saidPath = (folder: string, id: AttemptId): string =>
   `${folder}/${journalName(id).replace(/\.jnl$/, '.said')}`

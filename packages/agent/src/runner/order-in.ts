@@ -5,8 +5,8 @@ import { type OrderKeys, readOrder } from './accept-order.ts'
 import type { AttemptId } from './journal.ts'
 
 /**
- * The typed order that a journal's first record holds: the coordinator's, whose signature is verified again,
- * or a firing of this host's own schedule. Throws DroverError where it is neither.
+ * Returns the typed order in a journal's first record: either an order from the coordinator, whose signature
+ * is verified again, or a job from this host's own schedule. Throws DroverError if it is neither.
  */
 export const orderIn = (id: AttemptId, first: JournalRecord | undefined, keys: OrderKeys): TypedOrder => {
   if (first?.type === 'FIRED') {

@@ -9,7 +9,7 @@ const id = (name: string, attempt = 1): AttemptId => ({
 })
 const [A, B] = [id('a'), id('b')]
 
-/** A queue whose attempts end when the test says so. */
+/** A queue whose attempts finish only when the test calls `endOne`. */
 const held = (fails = 0) => {
   const ends: (() => void)[] = []
   const begun: AttemptId[] = []

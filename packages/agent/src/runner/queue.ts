@@ -1,13 +1,13 @@
 import { keyOf } from './entry-order.ts'
 import type { AttemptId } from './journal.ts'
 
-/** What is done with each attempt in turn. */
+/** Callbacks that the queue runs for each attempt. */
 export type QueueOptions = {
-  /** Resolves when the attempt has its end; rejects where it could not be looked at. */
+  /** Resolves when the attempt has a result. Rejects if its state couldn't be determined. */
   readonly carryOut: (id: AttemptId) => Promise<void>
   /**
-   * Called after a rejection; what it gives is waited for, then the same attempt comes again. `failures`
-   * counts those in a row.
+   * Called and awaited after `execute` rejects, before the same attempt is retried. `failures` counts
+   * consecutive rejections.
    */
   readonly waitAfter: (
     id: AttemptId,
@@ -15,19 +15,18 @@ export type QueueOptions = {
   ) => Promise<void>
 }
 
-/** Attempts that are carried out one after the other, in the order in which they came. */
+/** Executes attempts one at a time, in arrival order. */
 export type AttemptQueue = {
-  /** Has an attempt carried out where it neither waits nor runs yet. */
+  /** Queues an attempt unless it is already queued or running. */
   readonly push: (id: AttemptId) => void
-  /** How many wait or are carried out. */
+  /** The number of queued or running attempts. */
   readonly size: () => number
-  /** Takes up no more; what is being carried out goes on. */
+  /** Starts no further attempts. The running one continues. */
   readonly stop: () => void
 }
 
 type State = { readonly waiting: AttemptId[]; current: string | null; running: boolean; stopped: boolean }
 
-/** Builds an empty queue. */
 export const createQueue = (options: QueueOptions): AttemptQueue => {
   const state: State = { waiting: [], current: null, running: false, stopped: false }
   return {
@@ -44,7 +43,7 @@ export const createQueue = (options: QueueOptions): AttemptQueue => {
   }
 }
 
-/** One at a time; what could not be looked at (systemd did not answer) is looked at again. */
+/** Runs attempts one at a time, retrying one whose state couldn't be determined (systemd didn't respond). */
 const work = async (options: QueueOptions, state: State): Promise<void> => {
   if (state.running) return
   state.running = true

@@ -23,16 +23,16 @@ import { orderIn } from './order-in.ts'
 import { saidPath } from './order-book.ts'
 import { runVerbs, type StepClock } from './run-verbs.ts'
 
-/** What the child that carries one order out needs. */
+/** Dependencies of the child process that executes one order. */
 export type ChildOptions = {
   readonly dir: string
-  /** The host; its pauses and downloads end with the signal. */
+  /** Creates the host interface. The signal aborts its sleeps and downloads. */
   readonly host: (signal: AbortSignal) => HostWriter
   readonly coordinatorKey: () => Promise<OrderKeys>
   /** The host's X25519 secret, 32 bytes. */
   readonly sealKey: () => Promise<Uint8Array>
   readonly hook?: AppendHook
-  /** Another time than the machine's, for tests. */
+  /** Replaces the real clock in tests. */
   readonly clock?: StepClock
 }
 
@@ -40,7 +40,7 @@ const SETTINGS = absolutePath('/etc/drover/agent.json')
 const ENROLMENT = absolutePath('/var/lib/drover/enrolment.json')
 const SUCCESSION = absolutePath('/var/lib/drover/succession.json')
 
-/** Addresses that the coordinator gave last come first, those of the installation after them. */
+/** The addresses most recently announced by the coordinator come before those from the installation. */
 const loadSettings = async (host: HostWriter): Promise<AgentSettings> => {
   const told = readEndpoints((await host.files.text(ENROLMENT)) ?? '')
   const set = readAgentSettings((await host.files.text(SETTINGS)) ?? '') ?? {
@@ -53,7 +53,7 @@ const loadSettings = async (host: HostWriter): Promise<AgentSettings> => {
   return { ...set, pin, proxies, coordinators: [...new Set([...told, ...set.coordinators])] }
 }
 
-/** Carries one journaled order out, or goes on with it; resolves with the record that ends it. */
+/** Executes or resumes one journaled order. Resolves with its final journal record. */
 export const runJournaled = async (id: AttemptId, options: ChildOptions): Promise<End> => {
   const { dir } = options
   const host = options.host(new AbortController().signal)
@@ -74,7 +74,7 @@ export const runJournaled = async (id: AttemptId, options: ChildOptions): Promis
       progress: (progress) => tell(dir, { ...id, state: 'progress', ...progress }, id),
       ...(options.clock === undefined ? {} : { clock: options.clock }),
     })
-    const isStuck = end.type === 'FAILED' && end.undone === 'undo-failed' // then a person may want the copies
+    const isStuck = end.type === 'FAILED' && end.undone === 'undo-failed' // The operator may need the rollback copies then.
     if (!isStuck) await host.files.removeTree(asideFolder(order)).catch(() => undefined)
     return end
   } finally {
@@ -82,13 +82,13 @@ export const runJournaled = async (id: AttemptId, options: ChildOptions): Promis
   }
 }
 
-/** Leaves the latest progress beside the journal for the resident half; losing it loses nothing. */
+/** Writes the latest progress next to the journal for the resident process. Losing it is harmless. */
 const tell = (dir: string, report: OrderReport, id: AttemptId): void => {
   const path = saidPath(dir, id)
   try {
     writeFileSync(`${path}.tmp`, JSON.stringify(report), { mode: 0o600 })
     renameSync(`${path}.tmp`, path)
   } catch {
-    // a full disk stops the journal, not the telling
+    // Progress is best effort. A full disk surfaces through the journal instead.
   }
 }

@@ -29,7 +29,7 @@ const run = async (root: string, change: Partial<RunVerbsOptions>) => {
   return { end, types: journal.records().map(({ type }) => type), text: JSON.stringify(journal.records()) }
 }
 
-/** The module of the step with some verbs replaced. */
+/** The k3s.config module with some phases replaced. */
 const moduleWith = (verbs: Partial<StepModule<StepKind>>): StepModule<StepKind> => ({
   ...moduleOf('k3s.config'),
   ...verbs,

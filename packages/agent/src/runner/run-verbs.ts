@@ -18,38 +18,40 @@ import { wrapChanges } from '../host/wrap.ts'
 import type { StepContext, StepModule } from '../steps/step.ts'
 import type { Journal } from './journal.ts'
 
-/** What a step tells while it runs. */
+/** A progress report from a running step. */
 export type Progress = {
   readonly phase: 'checking' | 'applying' | 'verifying' | 'undoing'
   readonly detail: string
   readonly elapsedMs: number
 }
 
-/** A module of any kind, as the runner sees it. */
+/** A step module of any kind. */
 export type AnyModule = StepModule<StepKind>
 
-/** The time of a step: milliseconds of a clock that never goes back, and a signal that ends after so many. */
+/** A step's time source: a monotonic clock in ms, and a factory for timeout signals. */
 export type StepClock = { readonly monotonic: () => number; readonly timeout: (ms: number) => AbortSignal }
 
 const STEP_CLOCK: StepClock = { monotonic: () => performance.now(), timeout: (ms) => AbortSignal.timeout(ms) }
 
-/** All that running one step needs; another time than the machine's only in tests. */
+/** Dependencies for running one step. Only tests pass `clock`. */
 export type RunVerbsOptions = StepParts & { readonly clock?: StepClock }
 
 type StepParts = {
   readonly order: TypedOrder
   readonly module: AnyModule
-  /** The host, whose pauses and downloads end with the signal: one for the step, another for its undo. */
+  /**
+   * Creates the host interface. The signal aborts its sleeps and downloads; the step and its undo each get
+   * their own.
+   */
   readonly host: (signal: AbortSignal) => HostWriter
   readonly journal: Journal
-  /** Reads policy and VETO anew: why nothing may be changed now, or null. */
+  /** Re-reads policy and VETO. Returns why changes are denied now, or null. */
   readonly denial: () => Promise<Denial | null>
   readonly secrets: () => Promise<Readonly<Record<string, string>>>
   readonly settings: AgentSettings
   readonly progress: (progress: Progress) => void
 }
 
-/** An undo may take as long as this, in ms. */
 export const UNDO_TIME = 120_000
 
 type Running = {
@@ -62,7 +64,9 @@ type Running = {
   said: string
 }
 
-/** Carries an order's step out (or on, where the journal has begun) and returns the record that ends it. */
+/**
+ * Runs an order's step, resuming from the journal if it has already started, and returns the final record.
+ */
 export const runVerbs = async (options: RunVerbsOptions): Promise<End> => {
   const { journal } = options
   let state: StepState = stateOf(journal.records())
@@ -147,7 +151,7 @@ const perform = async (
   }
 }
 
-/** A failure before the first change ends the step; after it the host is put back first. */
+/** A failure before the first change ends the step. After that, the host is rolled back first. */
 const giveUp = (running: Running, failure: Failure, state: StepState): JournalRecord => {
   const begun =
     state.at === 'applying' || state.at === 'applied' || (state.at === 'checked' && state.before !== null)
@@ -200,7 +204,7 @@ const loadSecrets = async (running: Running): Promise<void> => {
   Object.assign(running.context.secrets, await running.options.secrets())
 }
 
-/** The host, whose every change asks the policy and the time first. */
+/** Wraps the host so that every change first checks the timeout and the policy. */
 const guarded = (running: Running, signal: AbortSignal): HostWriter =>
   wrapChanges(running.options.host(signal), async (_name, _what, go) => {
     if (signal.aborted) throw timeout(running)
@@ -213,8 +217,8 @@ const timeout = (running: Running): DroverError =>
   new DroverError('step.timeout', `timed out; last status: ${running.said}`)
 
 /**
- * Runs one verb, at most until the step's time is over; a verb that does not notice gets ten more seconds to
- * settle.
+ * Runs one phase until it finishes or the step times out. A phase that ignores the abort signal gets ten more
+ * seconds to settle.
  */
 const inTime = async <T>(
   running: Running,

@@ -6,14 +6,14 @@ import { attemptOf } from './journal.ts'
 
 const FOLDER = absolutePath(`${DROVER.state}/undo`)
 
-/** A person may want the copies of an undo that failed. */
+/** The rollback copies of a failed undo are kept, because the operator may need them. */
 const isOver = (entry: Entry | null): boolean =>
   entry?.state.at === 'ended' &&
   !(entry.state.end.type === 'FAILED' && entry.state.end.undone === 'undo-failed')
 
 /**
- * Removes what ended attempts had set aside (token files among it), where the child was killed between its
- * end and that.
+ * Removes the rollback copies (including token files) of finished attempts whose child process was killed
+ * before it could clean up.
  */
 export const sweepUndo = async (
   host: Pick<HostWriter, 'files'>,

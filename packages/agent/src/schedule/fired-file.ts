@@ -3,14 +3,14 @@ import * as z from 'zod'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import { absolutePath } from '../host/path.ts'
 
-/** Where the host notes what it fired. */
+/** The file that records when each schedule last ran. */
 export const FIRED = absolutePath(DROVER.fired)
 
 const FileSchema = z.record(ScheduleNameSchema, TimeSchema)
 
 /**
- * The planned time that each schedule fired last. A file that cannot be read says nothing: then the newest
- * planned time is due again, and the journal knows whether it was fired.
+ * Returns the scheduled time of each schedule's last job. An unreadable file counts as empty: the newest job
+ * is then due again, and the journal prevents it from running twice.
  */
 export const readFired = async (host: HostReader): Promise<Readonly<Record<string, Time>>> => {
   try {
@@ -20,6 +20,6 @@ export const readFired = async (host: HostReader): Promise<Readonly<Record<strin
   }
 }
 
-/** Notes what was fired; durable when it resolves. */
+/** Durably records the scheduled time of each schedule's last job. */
 export const writeFired = (host: HostWriter, fired: Readonly<Record<string, Time>>): Promise<void> =>
   host.files.write(FIRED, `${JSON.stringify(fired)}\n`, 0o600)

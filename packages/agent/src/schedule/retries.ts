@@ -1,27 +1,27 @@
 import type { Firing, Time } from '@drover/protocol'
 import { retryOf, type Tried, type Waiting } from '../core/schedule/retry.ts'
 
-/** What trying failed firings again needs. */
+/** Dependencies for retrying failed scheduled jobs. */
 export type RetryOptions = {
-  /** What the journals know of a firing; null where they know nothing. */
+  /** Returns the journaled attempts of a scheduled job, or null if there are none. */
   readonly tried: (firing: Firing) => Tried | null
   readonly fire: (firing: Firing) => Promise<void>
-  /** True while nothing is to be fired, since k3s is coming up. */
+  /** True while jobs must wait because k3s is starting. */
   readonly isPutOff: () => Promise<boolean>
 }
 
-/** The failed firings of a host's schedules that wait for their next try. */
+/** Tracks failed scheduled jobs that are waiting for a retry. */
 export type Retries = {
-  /** Has the journals read at the next look: a firing has failed. */
+  /** Notes that a job has failed, so that the next poll reads the journals. */
   readonly failed: () => void
   /**
-   * Fires again what is due at `now` (ms); `fired` are the planned times that the host's schedules fired
-   * last. Reads journals only where something failed.
+   * Retries the jobs that are due at `now` (ms). `fired` returns the scheduled time of each schedule's last
+   * job. Journals are only read after a failure.
    */
   readonly look: (now: Time, fired: () => Promise<Readonly<Record<string, Time>>>) => Promise<void>
 }
 
-/** Builds it with everything to be looked up once: an earlier process may have left something that failed. */
+/** The first poll checks every schedule, because an earlier process may have left a failed job. */
 export const createRetries = ({ tried, fire, isPutOff }: RetryOptions): Retries => {
   const waiting = new Map<string, Waiting>()
   let owed = true

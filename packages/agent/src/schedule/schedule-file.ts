@@ -3,7 +3,6 @@ import * as z from 'zod'
 import type { HostReader } from '../host/host.ts'
 import { absolutePath } from '../host/path.ts'
 
-/** Where the host keeps its schedules. */
 export const SCHEDULES = absolutePath(DROVER.schedules)
 
 const FileSchema = z.strictObject({
@@ -12,14 +11,13 @@ const FileSchema = z.strictObject({
   since: TimeSchema.describe('when they were ordered: nothing planned before is caught up'),
   schedules: z.array(ScheduleSchema).min(1),
 })
-/** The host's schedules, whose cluster they are of, and since when they hold. */
+/** The host's schedules, the cluster they belong to, and when they took effect. */
 export type ScheduleFile = z.infer<typeof FileSchema>
 
-/** The text of the file. */
 export const renderSchedules = (file: Omit<ScheduleFile, 'version'>): string =>
   `${JSON.stringify({ version: 1, ...file }, null, 1)}\n`
 
-/** The host's schedules; null where there are none, `damaged` where the file cannot be read as such. */
+/** Reads the host's schedules. Returns null if there are none, or `damaged` if the file is invalid. */
 export const readSchedules = async (host: HostReader): Promise<ScheduleFile | null | 'damaged'> => {
   const text = await host.files.text(SCHEDULES)
   if (text === null) return null

@@ -44,7 +44,7 @@ const current = (): Held => {
   return held.now
 }
 
-/** What the child does, in this process. */
+/** Runs the child process's logic in this process. */
 const askOf = (of: Held) => async (): Promise<Due> => {
   of.asked += 1
   const file = await readSchedules(hostOf(of.root))
@@ -97,7 +97,7 @@ const startAnew = (mine: Held): void => {
   })
 }
 
-/** One that was stopped may still be at it: each has a world of its own. */
+/** Each test gets its own fixture, because a stopped scheduler may still be finishing a poll. */
 const createHeld = (): void => {
   const root = newRoot()
   const mine: Held = {
@@ -118,7 +118,7 @@ const createHeld = (): void => {
 const NOON = 'sched six 11-21T12:00'
 const NOON_ORDER = OrderIdSchema.parse('sched-six-20261121t1200z')
 
-/** The last try of the firing at noon has failed. */
+/** Marks the last attempt of the noon job as failed. */
 const noonFails = (): void => {
   current().tried[NOON] = { attempts: current().tried[NOON]?.attempts ?? 1, failed: true }
   scheduler().ended({

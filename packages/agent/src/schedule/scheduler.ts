@@ -18,28 +18,30 @@ import { createRetries, type Retries } from './retries.ts'
 import { readSchedules, SCHEDULES, type ScheduleFile } from './schedule-file.ts'
 import { tidyFiring } from './tidy-firing.ts'
 
-/** What firing the host's schedules needs. */
+/** Dependencies of the scheduler. */
 export type SchedulerOptions = {
   readonly host: HostWriter
-  /** Has a child say what is due now: time zones are too large for a process that stays. */
+  /**
+   * Asks a child process which jobs are due, because time zone data is too large for a long-running process.
+   */
   readonly ask: () => Promise<Due>
-  /** Hands a firing over to whoever carries orders out; durable when it resolves. */
+  /** Submits a scheduled job to the executor. It is durable on resolve. */
   readonly fire: (firing: Firing) => Promise<void>
-  /** What the journals know of a firing; null where they know nothing. */
+  /** Returns the journaled attempts of a scheduled job, or null if there are none. */
   readonly tried: (firing: Firing) => Tried | null
-  /** Milliseconds since 1970 by the host's clock. */
+  /** The host's wall clock, in Unix ms. */
   readonly now: () => Time
   readonly onTrouble: (text: string) => void
-  /** Longest time in ms between two looks at the clock and the file. */
+  /** The max interval between polls of the clock and the schedule file. */
   readonly lookEveryMs?: number
 }
 
-/** Fires what the host's schedules plan, for as long as it is not stopped. */
+/** Runs the host's scheduled jobs until stopped. */
 export type Scheduler = {
   readonly start: () => void
   /**
-   * Looks at once after an order has ended; removes what is too old after a good firing, and has a failed one
-   * tried again.
+   * Polls immediately after an order ends. Prunes old snapshots after a successful job, and schedules a retry
+   * after a failed one.
    */
   readonly ended: (report: OrderReport) => void
   readonly stop: () => void
@@ -47,11 +49,11 @@ export type Scheduler = {
 
 const LOOK_MS = 15_000
 const AGAIN_MS = 60_000
-/** A clock that is set back by more than this is asked anew. */
+/** If the clock jumps back by more than this, the due jobs are recomputed. */
 const BACK_MS = 5_000
 /**
- * So long a firing is put off at most while k3s comes up, as after a boot: what is taken before is not
- * consistent.
+ * How long a job may be deferred while k3s starts, such as after a boot. A snapshot taken before k3s is up
+ * isn't consistent.
  */
 const START_MS = 600_000
 
@@ -68,8 +70,8 @@ type State = {
 }
 
 /**
- * Builds a scheduler; nothing happens before `start`. Its timer is short, since a wall clock may be set at
- * any time.
+ * Creates a scheduler, which does nothing until `start`. It polls frequently, because the wall clock can be
+ * changed at any time.
  */
 export const createScheduler = (options: SchedulerOptions): Scheduler => {
   const retries = createRetries({
@@ -136,7 +138,7 @@ const lookAt = async (options: SchedulerOptions, state: State): Promise<void> =>
   await state.retries.look(options.now(), async () => firedOf(options.host))
 }
 
-/** The planned times that the schedules which the host keeps now fired last. */
+/** The scheduled time of the last job of each schedule that the host currently has. */
 const firedOf = async (host: HostWriter): Promise<Readonly<Record<string, Time>>> => {
   const [file, fired] = await Promise.all([schedulesOf(host), readFired(host)])
   return Object.fromEntries(
@@ -144,7 +146,7 @@ const firedOf = async (host: HostWriter): Promise<Readonly<Record<string, Time>>
   )
 }
 
-/** Asks the child only where the file or the clock has changed or something is due. */
+/** Spawns the child only if the file changed, the clock went back or a job is due. */
 const lookOnce = async (options: SchedulerOptions, state: State): Promise<void> => {
   const { host } = options
   const stat = await host.files.stat(SCHEDULES)
@@ -159,7 +161,9 @@ const lookOnce = async (options: SchedulerOptions, state: State): Promise<void> 
   state.seen = seen
 }
 
-/** The schedules where they are of the host's own cluster; throws where they cannot be relied on. */
+/**
+ * Returns the schedules of the host's own cluster. Throws if they are corrupt or belong to another cluster.
+ */
 const schedulesOf = async (host: HostWriter): Promise<ScheduleFile | null> => {
   const [file, claim] = await Promise.all([readSchedules(host), readClaim(host)])
   if (file === null || claim === null) return null
@@ -171,8 +175,8 @@ const schedulesOf = async (host: HostWriter): Promise<ScheduleFile | null> => {
 }
 
 /**
- * The firing is in the journal before it is noted as fired: cut short in between, it is due again, and known
- * there.
+ * A job is journaled before it is recorded as run. After a crash in between it is due again, and the journal
+ * prevents a second run.
  */
 const fireDue = async (options: SchedulerOptions, state: State): Promise<Time | null> => {
   const { fire, pass, nextAt } = await options.ask()
@@ -189,8 +193,8 @@ const fireDue = async (options: SchedulerOptions, state: State): Promise<Time | 
 }
 
 /**
- * True while k3s is to run and does not yet, for some minutes at most; one that failed or was stopped for
- * good is not awaited.
+ * True while k3s is enabled but not yet running, for a few minutes at most. A failed or disabled k3s isn't
+ * waited for.
  */
 const isPutOff = async ({ host, now }: SchedulerOptions, state: State): Promise<boolean> => {
   const { active, enabled } = await host.units.state(unitOf('server'))
@@ -200,8 +204,8 @@ const isPutOff = async ({ host, now }: SchedulerOptions, state: State): Promise<
 }
 
 /**
- * After a good firing what its schedule made before; after it and after any order what was kept around
- * changes.
+ * After a successful job, prunes its schedule's older snapshots. After that or any coordinator order, also
+ * removes old pre-change snapshots and rollback copies.
  */
 const removeOld = async (options: SchedulerOptions, ended: Firing | null): Promise<void> => {
   if (ended?.what === 'sched') await prune(options, ended)

@@ -9,8 +9,8 @@ import { readAllSnapshots } from '../host/read/snapshots.ts'
 const MINUTE = 60_000
 
 /**
- * The firing that removes what was kept around changes long ago, once a minute at most; null where nothing is
- * old enough.
+ * Returns the job that removes old pre-change snapshots and rollback copies, at most once a minute. Null if
+ * nothing is old enough.
  */
 export const tidyFiring = async (host: HostReader, now: Time): Promise<Firing | null> => {
   const claim = await readClaim(host)

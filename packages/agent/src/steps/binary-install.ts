@@ -23,7 +23,7 @@ const PREVIOUS = absolutePath(`${DROVER.state}/previous/k3s`)
 const imageAt = (name: string): AbsolutePath => below(AT.images, name)
 const incomingImage = (name: string): AbsolutePath => below(AT.images, `.${name}.drover-incoming`)
 
-/** Paths of a k3s that somebody else installed; empty where there is none or all is ours. */
+/** Returns the paths of a k3s that Drover didn't install, if any. */
 const foreign = async (host: HostReader, context: Context): Promise<readonly string[]> => {
   const found: string[] = []
   for (const role of ['server', 'agent'] as const) {
@@ -46,7 +46,10 @@ const missingImages = async (
   return context.params.images.filter((image, index) => hashes[index] !== image.sha256)
 }
 
-/** A file that is as it was noted, with another hash, needn't be read; one that seems to be the right one is. */
+/**
+ * Skips hashing a file that is unchanged since it was recorded with another hash. A file that seems to match
+ * is always hashed.
+ */
 const isOrdered = async (host: HostReader, path: AbsolutePath, { params }: Context): Promise<boolean> =>
   (notedHash(await readInstalled(host), await host.files.stat(path)) ?? params.sha256) === params.sha256 &&
   (await host.files.sha256(path)) === params.sha256
@@ -87,7 +90,10 @@ const note: StepModule<'binary.install'>['note'] = (host, context) =>
     ...context.params.images.map((image) => imageAt(image.name)),
   ])
 
-/** Runs the file: it must call itself the ordered version, which also proves that it is for this machine. */
+/**
+ * Runs the binary and checks that it reports the requested version, which also proves that it runs on this
+ * machine.
+ */
 const proveRunnable = async (host: HostReader, path: AbsolutePath, version: string): Promise<void> => {
   const ran = await host.tools.askVersion(path)
   const said = ran.code === 0 ? versionSaid(ran.stdout) : null
@@ -108,10 +114,7 @@ const proveRunnable = async (host: HostReader, path: AbsolutePath, version: stri
   throw new DroverError('binary.unrunnable', message, { evidence })
 }
 
-/**
- * Notes what is installed, and what of it is still to come (the file's size and time stay when it is
- * renamed).
- */
+/** Records what is installed or about to be. The file's size and mtime survive the rename. */
 const writeMark = async (
   host: HostWriter,
   { params }: Context,
@@ -129,7 +132,10 @@ const writeMark = async (
   await host.files.write(AT.installed, mark, 0o644)
 }
 
-/** What is there already counts: the file that was installed last, or the one that it was to replace. */
+/**
+ * Looks for the requested binary on the host: the most recently installed file, or the one it was going to
+ * replace.
+ */
 const findInstalled = async (host: HostReader, context: Context): Promise<AbsolutePath | null> => {
   for (const path of new Set([await latestBinary(host), AT.binary]))
     if (await isOrdered(host, path, context)) return path
@@ -137,8 +143,8 @@ const findInstalled = async (host: HostReader, context: Context): Promise<Absolu
 }
 
 /**
- * Beside a k3s that has been started the new one waits for its restart: until then systemd, a boot or a crash
- * starts the old one, so that no node gets ahead of its turn.
+ * If k3s has already been started, the new binary is staged until its planned restart. Until then systemd, a
+ * reboot or a crash starts the old one, so that no node upgrades out of order.
  */
 const placeFor = async (host: HostReader): Promise<AbsolutePath> =>
   (await host.files.has(AT.started)) ? AT.nextBinary : AT.binary
@@ -159,7 +165,7 @@ const installBinary = async (host: HostWriter, context: Context): Promise<number
     await host.files.setMode(INCOMING, 0o755)
     await proveRunnable(host, INCOMING, params.version)
     if (await host.files.has(AT.binary)) await host.files.duplicate(AT.binary, PREVIOUS)
-    // The mark goes first: a k3s without one is somebody else's, and the host may be looked at between any
+    // Write the record first: a k3s binary without one counts as foreign, and facts may be read between any
     // two changes.
     await writeMark(host, context, { file: INCOMING })
     await host.files.rename(INCOMING, await placeFor(host))
@@ -188,8 +194,8 @@ const installImages = async (host: HostWriter, context: Context): Promise<number
 }
 
 /**
- * Links kubectl, crictl and ctr to k3s where people have no program of that name; returns the links that are
- * ours.
+ * Links kubectl, crictl and ctr to k3s unless the host already has a program of that name. Returns the links
+ * that Drover owns.
  */
 const makeLinks = async (host: HostWriter): Promise<string[]> => {
   const ours: string[] = []
@@ -204,10 +210,7 @@ const makeLinks = async (host: HostWriter): Promise<string[]> => {
   return ours
 }
 
-/**
- * Has k3s unpack itself ahead, so that its start takes less long; what keeps it from that is told by that
- * start.
- */
+/** Makes k3s unpack itself in advance, so that it starts faster. Errors are left for that start to report. */
 const unpack = async (host: HostWriter, { params, say }: Context): Promise<void> => {
   const isUpgrade = (await latestBinary(host)) === AT.nextBinary
   if (!isUpgrade && (await host.files.has(CURRENT))) return dropUnpacked(host)
@@ -223,7 +226,7 @@ const apply = async (host: HostWriter, context: Context): Promise<{ bytes: numbe
   const links = await makeLinks(host)
   const images = Object.fromEntries(params.images.map((image) => [image.name, image.sha256]))
   await unpack(host, context)
-  // The last thing: whoever finds it has nothing left to do.
+  // Written last, so that its presence means that the installation is complete.
   await writeMark(host, context, { file: await latestBinary(host), links, images })
   return { bytes: (binary ?? 0) + bytes, fetched: binary !== null || bytes > 0 }
 }
@@ -236,7 +239,7 @@ const verify: StepModule<'binary.install'>['verify'] = async (host, context, rec
   return { bytes, from: got?.fetched === true ? context.params.origin : 'present' }
 }
 
-/** Puts the k3s binary and air-gap images on the host, by hash; starts nothing. */
+/** Installs the k3s binary and air-gap images, verified by hash. Starts nothing. */
 export const binaryInstall: StepModule<'binary.install'> = {
   kind: 'binary.install',
   check,

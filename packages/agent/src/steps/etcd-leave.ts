@@ -28,7 +28,10 @@ const check = async (host: HostReader, { params }: StepContext<'etcd.leave'>): P
     : { is: 'needed', said: `its etcd member is known at ${params.ip}` }
 }
 
-/** Has a server whose address has changed give up its etcd member, so that it can join with the new one. */
+/**
+ * Drops the local etcd member of a server whose address has changed, so that it can rejoin with the new
+ * address.
+ */
 export const etcdLeave: StepModule<'etcd.leave'> = {
   kind: 'etcd.leave',
   check,

@@ -25,7 +25,9 @@ const LEARNER = { ...JOINER, learner: true }
 const changeEtcd = (root: string, change: (etcd: SimEtcd) => void): void =>
   changeWorld(root, ({ etcd }) => void (etcd !== null && change(etcd)))
 
-/** Applies with a clock that only pauses move; gives how it ended and all that was said. */
+/**
+ * Runs apply with a fake clock that only advances on pauses. Returns the outcome and all progress messages.
+ */
 const applyWith = async (host: HostWriter, params: Partial<StepParams<'etcd.promote'>> = {}) => {
   const said: string[] = []
   let now = 0

@@ -27,14 +27,14 @@ const check = async (host: HostReader, context: Context): Promise<Check> => {
   return { is: 'needed', said: found.is === 'learner' ? `member ${found.id} is a learner` : found.said }
 }
 
-/** The learner is asked for as long as k3s itself gives it to catch up, and a little more. */
+/** Slightly longer than the time that k3s itself gives a learner to catch up. */
 const GIVE_UP = 360_000
 const EVERY = 100
 
-/** What came of asking once: whether etcd took it, and what is waited for then, for people. */
+/** The outcome of one promotion request: whether etcd accepted it, and a progress message. */
 type Asked = { readonly taken: boolean; readonly waits: string }
 
-/** Asks once. etcd itself refuses as long as it is too early. */
+/** Requests the promotion once. etcd itself refuses while the learner is behind. */
 const promote = async (host: HostWriter, id: string): Promise<Asked> => {
   const answer = await host.etcd.promote(id)
   if (answer === null)
@@ -51,11 +51,16 @@ const promote = async (host: HostWriter, id: string): Promise<Asked> => {
   }
 }
 
-/** A learner that its peers don't hear for so long won't catch up, and no other server joins beside it. */
+/**
+ * A learner that its peers can't reach for this long won't catch up, and it blocks other servers from
+ * joining.
+ */
 const LOST_AFTER = 60_000
 const LISTEN_EVERY = 5_000
 
-/** Listens for the learner now and then; gives up on one that is lost, so that it can be removed. */
+/**
+ * Periodically checks that the learner is reachable. Throws for a stuck learner, so that it can be removed.
+ */
 const listener = (host: HostReader, context: Context): ((found: Found) => Promise<void>) => {
   let heardAt = context.elapsed()
   let askedAt = heardAt
@@ -72,7 +77,7 @@ const listener = (host: HostReader, context: Context): ((found: Found) => Promis
   }
 }
 
-/** One request where there is a learner; the id once it votes. */
+/** Requests one promotion if the member is a learner. `id` is set once it is a voter. */
 const tryOnce = async (host: HostWriter, found: Found): Promise<Asked & { readonly id: string | null }> => {
   if (found.is === 'voter') return { id: found.id, taken: false, waits: '' }
   if (found.is === 'ambiguous') throw new DroverError('etcd.promote', found.said)
@@ -118,7 +123,7 @@ const verify: StepModule<'etcd.promote'>['verify'] = async (host, { params }) =>
   throw new DroverError('etcd.promote', `the member list doesn't show ${params.node} as a voter`)
 }
 
-/** Promotes the learner of a joining server as soon as etcd lets it, and no other; a vote is not taken back. */
+/** Promotes the etcd learner of one joining server as soon as etcd allows it. A promotion can't be undone. */
 export const etcdPromote: StepModule<'etcd.promote'> = {
   kind: 'etcd.promote',
   check,

@@ -17,7 +17,7 @@ const look = async (host: HostReader, { params }: Context): Promise<Looked | nul
   return members === null ? null : { members, found: findMember(members, params) }
 }
 
-/** What speaks against the removal of what was found, for people. */
+/** Returns why the member must not be removed, or null. */
 const against = async (
   host: HostReader,
   { params }: Context,
@@ -45,11 +45,14 @@ const check = async (host: HostReader, context: Context): Promise<Check> => {
     : blocked('etcd.remove', said)
 }
 
-/** etcd refuses for some seconds after a member came back, as it does for a promotion. */
+/** etcd refuses a removal for some seconds after a member has come back, as it does a promotion. */
 const GIVE_UP = 60_000
 const EVERY = 500
 
-/** Asks once; what it waits for, or null where the member is gone. Throws where the member may not go. */
+/**
+ * Requests the removal once. Returns a progress message, or null once the member is gone. Throws if it must
+ * not be removed.
+ */
 const tryOnce = async (host: HostWriter, context: Context): Promise<string | null> => {
   const looked = await look(host, context)
   if (looked === null) return "etcd on this host isn't listing its members"
@@ -96,8 +99,8 @@ const verify: StepModule<'etcd.remove'>['verify'] = async (host, context) => {
 }
 
 /**
- * Takes the member of another server out where those that remain are enough to vote; etcd itself judges
- * whether they are connected.
+ * Removes another server's etcd member if the remaining voters keep quorum. etcd itself checks that they are
+ * connected.
  */
 export const etcdRemove: StepModule<'etcd.remove'> = {
   kind: 'etcd.remove',

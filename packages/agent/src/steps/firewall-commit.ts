@@ -43,11 +43,11 @@ const verify: StepModule<'firewall.commit'>['verify'] = async (host, context) =>
     if (is === 'satisfied' && active !== null) return active.digests
     if (looks >= MOST_LOOKS || context.signal.aborted)
       throw new DroverError('step.tool', `the rules couldn't be kept: ${said}`)
-    await host.pause(50) // systemd starts the unit on its own
+    await host.pause(50) // systemd starts the unit asynchronously.
   }
 }
 
-/** Keeps the rules that are staged: for good, and back before k3s at every boot. */
+/** Makes the staged firewall rules permanent. They are restored at every boot, before k3s starts. */
 export const firewallCommit: StepModule<'firewall.commit'> = {
   kind: 'firewall.commit',
   check,

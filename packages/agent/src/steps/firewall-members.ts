@@ -24,7 +24,7 @@ const check = async (host: HostReader, { params }: Context): Promise<Check> => {
     : { is: 'needed', said: 'the rules let other members in' }
 }
 
-/** Lets new members in and old ones out, element by element; the rules stay as they are. */
+/** Adds and removes member addresses in the firewall's sets one by one, without changing the rules. */
 export const firewallMembers: StepModule<'firewall.members'> = {
   kind: 'firewall.members',
   check,

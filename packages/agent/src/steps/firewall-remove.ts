@@ -6,7 +6,7 @@ import type { HostReader } from '../host/host.ts'
 import { asideFolder } from './pieces/set-aside.ts'
 import type { StepModule } from './step.ts'
 
-/** What of the firewall is still there. */
+/** Lists the parts of Drover's firewall that are still on the host. */
 const traces = async (host: HostReader): Promise<readonly string[]> => {
   const found: string[] = []
   for (const path of [FIREWALL_AT.active, FIREWALL_AT.unitFile, FIREWALL_AT.revert, FIREWALL_AT.replaced])
@@ -19,7 +19,7 @@ const traces = async (host: HostReader): Promise<readonly string[]> => {
   return found
 }
 
-/** Takes the whole firewall off the host: no trace is left. */
+/** Removes Drover's firewall from the host completely. */
 export const firewallRemove: StepModule<'firewall.remove'> = {
   kind: 'firewall.remove',
   check: async (host) => {

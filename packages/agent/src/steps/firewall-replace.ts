@@ -15,7 +15,7 @@ const check = async (host: HostReader, { params }: StepContext<'firewall.replace
   return { is: isNoted ? 'partial' : 'needed', said: 'it is on' }
 }
 
-/** Turns ufw or firewalld off where Drover's rules are kept, or on again. */
+/** Turns ufw or firewalld off once Drover's rules are permanent, or turns it back on. */
 export const firewallReplace: StepModule<'firewall.replace'> = {
   kind: 'firewall.replace',
   check,

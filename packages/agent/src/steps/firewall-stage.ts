@@ -23,7 +23,7 @@ const rulesetOf = (params: StepParams<'firewall.stage'>): Ruleset => ({
   ...listedMembers(params),
 })
 
-/** The digests under which these rules are in force, staged or for good; null: they are not. */
+/** Returns the digests of these rules if they are in force, staged or permanently. Otherwise null. */
 const inForce = ({ active, staged }: FirewallState, rules: string): Digests | null =>
   [staged, active].find((held) => held?.digests.rules === rules)?.digests ?? null
 
@@ -48,7 +48,9 @@ const uptimeMs = async (host: HostReader): Promise<number> => {
   return Number.isFinite(seconds) ? Math.round(seconds * 1000) : 0
 }
 
-/** Puts rules in force for a while: unless they are committed, the host goes back by itself. */
+/**
+ * Applies firewall rules as a trial. Unless they are committed in time, the host rolls back automatically.
+ */
 export const firewallStage: StepModule<'firewall.stage'> = {
   kind: 'firewall.stage',
   check,

@@ -37,7 +37,7 @@ import { sysctlSet } from './sysctl-set.ts'
 import { packagesInstall } from './packages-install.ts'
 import { vipSet } from './vip-set.ts'
 
-/** The verbs of every step of the catalogue. */
+/** The implementation of every step kind. */
 export const STEP_MODULES = {
   'binary.install': binaryInstall,
   'sysctl.set': sysctlSet,
@@ -77,6 +77,9 @@ export const STEP_MODULES = {
   'firewall.replace': firewallReplace,
 } as const satisfies { [K in StepKind]: StepModule<K> }
 
-/** The module of an order's kind. An order was typed by its kind, so module and params belong together. */
+/**
+ * Returns the module for a step kind. The cast is safe because an order's params were validated against its
+ * kind.
+ */
 export const moduleOf = (kind: StepKind): StepModule<StepKind> =>
   STEP_MODULES[kind] as unknown as StepModule<StepKind>

@@ -17,7 +17,7 @@ import { blocked, type Check, type StepContext, type StepModule } from './step.t
 
 type Context = StepContext<'k3s.adopt'>
 
-/** The first server has the tokens itself; everybody else is given them. */
+/** The first server reads the tokens from its own disk. All other hosts get them from the order. */
 const tokensFor = async (host: HostReader, { params, secrets }: Context): Promise<ClusterTokens> => {
   const own = params.role === 'server' ? await readClusterTokens(host) : null
   if (!params.tells)
@@ -55,7 +55,7 @@ const missing = async (host: HostReader, context: Context): Promise<readonly Wan
   return files.filter((_, index) => there[index] !== true)
 }
 
-/** Whether the data and the token of a server are those of the cluster. */
+/** Returns why a server's datastore or token doesn't match the cluster, or null. */
 const againstServer = async (host: HostReader, { params, secrets }: Context): Promise<string | null> => {
   const { datastore, tells } = params
   const { sqlite, etcd } = await readDatastore(host)
@@ -68,7 +68,7 @@ const againstServer = async (host: HostReader, { params, secrets }: Context): Pr
     : 'its server token is another one than that of the first server'
 }
 
-/** Whether the k3s that runs is the one that was shown, as far as the host can tell. */
+/** Returns why the running k3s doesn't match the one in the plan, as far as the host can tell, or null. */
 const againstK3s = async (host: HostReader, context: Context): Promise<string | null> => {
   const { role, sha256 } = context.params
   const name = unitOf(role)
@@ -102,7 +102,7 @@ const pathsOf = async (host: HostReader, context: Context): Promise<readonly Abs
   return [...new Set([...files, ...sources, ...sources.map(keptAt), ADOPTED_FILE, ...MARKS])]
 }
 
-/** The binary is known as it was found: later ones take its place as they do that of one from Drover. */
+/** Records the existing binary as installed, so that upgrades replace it like one that Drover installed. */
 const noteBinary = async (host: HostWriter, { params }: Context): Promise<void> => {
   const stat = await host.files.stat(AT.binary)
   const links: string[] = []
@@ -120,7 +120,7 @@ const noteBinary = async (host: HostWriter, { params }: Context): Promise<void> 
   await host.files.write(AT.installed, renderMark(mark), 0o644)
 }
 
-/** From now on it counts as started with these settings: they are those that it runs with. */
+/** Records k3s as started with the new settings, since they equal the ones it is running with. */
 const noteStart = async (host: HostWriter, { order, params }: Context): Promise<void> => {
   const { cursor } = await host.units.log(unitOf(params.role), '')
   const mark = {
@@ -145,8 +145,8 @@ const renameOldAsides = async (host: HostWriter, { order }: Context): Promise<vo
 }
 
 /**
- * Ours come first, then the others go: whenever k3s starts in between, it finds each setting at least once.
- * The claim comes last.
+ * Writes Drover's files before removing the old ones, so that k3s finds every setting if it starts in
+ * between. The claim is written last.
  */
 const apply = async (host: HostWriter, context: Context): Promise<{ changed: string[] }> => {
   const files = await missing(host, context)
@@ -158,7 +158,7 @@ const apply = async (host: HostWriter, context: Context): Promise<{ changed: str
     await host.files.write(absolutePath(file.path), file.text, file.mode)
   await clearSources(host, role)
   await renameOldAsides(host, context)
-  // One from an earlier adoption would override the spec.
+  // A file left by an earlier adoption would override the spec.
   if (Object.keys(kept).length === 0) await host.files.remove(ADOPTED_FILE)
   await host.units.reload()
   await noteStart(host, context)
@@ -187,7 +187,7 @@ const verify: StepModule<'k3s.adopt'>['verify'] = async (host, context, receipt)
   return { changed, ...(await sealTokens(host, context)) }
 }
 
-/** Takes over a k3s that runs: its settings go into Drover's files, and it goes on running. */
+/** Adopts a running k3s by moving its settings into Drover's files, without restarting it. */
 export const k3sAdopt: StepModule<'k3s.adopt'> = {
   kind: 'k3s.adopt',
   check,

@@ -40,7 +40,7 @@ const differing = async (host: HostReader, context: Context): Promise<readonly W
 
 const otherRole = (role: Role): Role => (role === 'server' ? 'agent' : 'server')
 
-/** What of a k3s that is not ours stands in the way. */
+/** Returns the paths of a k3s that Drover didn't install, if any. */
 const foreign = async (host: HostReader): Promise<readonly string[]> => {
   const found: string[] = []
   for (const path of [
@@ -58,8 +58,9 @@ const foreign = async (host: HostReader): Promise<readonly string[]> => {
 }
 
 /**
- * A host becomes the seed of an incarnation that has another one only as a member of it: then it has the
- * data, and never makes the cluster anew.
+ * Returns why the order conflicts with the host's claim, or null. A host may only take over as first server
+ * of an incarnation if it is already a member, because it then has the data and won't initialize a new
+ * cluster.
  */
 const contradiction = async (host: HostReader, { order, params }: Context): Promise<string | null> => {
   const claim = await readClaim(host)
@@ -96,8 +97,8 @@ const check = async (host: HostReader, context: Context): Promise<Check> => {
 }
 
 /**
- * k3s on an agent reads its token once, and goes on asking for a server with the CA that it named then: where
- * it has found none yet, it is started anew.
+ * A k3s agent reads its token once and keeps looking for a server with the CA named in it. If it hasn't found
+ * one yet, it is restarted to pick up the new token.
  */
 const lookAgain = async (host: HostWriter, { params: { role } }: Context): Promise<void> => {
   if (role === 'agent' && (await host.units.state(unitOf(role))).active === 'activating')
@@ -105,8 +106,8 @@ const lookAgain = async (host: HostWriter, { params: { role } }: Context): Promi
 }
 
 /**
- * A server that started with a token from before the datastore's refuses its own list of them from then on,
- * with the right token too. Without that list it takes the datastore's.
+ * A server that was started with an older token than the datastore's rejects its own token list from then on,
+ * even with the right token. Once the list is deleted, it uses the datastore's.
  */
 const forgetTokens = async (
   host: HostWriter,
@@ -118,8 +119,8 @@ const forgetTokens = async (
 }
 
 /**
- * Agents that counted labels and taints among what takes a restart noted another digest at k3s's last start:
- * it is brought up to date while it still fits, or k3s would seem to need one.
+ * Older Drover agents included labels and taints in the settings digest recorded at k3s's last start. Updates
+ * that digest while it still matches, or k3s would appear to need a restart.
  */
 const recount = async (host: HostWriter, { params: { role } }: Context): Promise<void> => {
   const started = await readStarted(host)
@@ -149,7 +150,7 @@ const verify: StepModule<'k3s.config'>['verify'] = async (host, context, receipt
   return { changed: (receipt as { changed?: string[] } | null)?.changed ?? [] }
 }
 
-/** Writes the drop-in, the token files, the unit, the scripts and the claim; starts nothing. */
+/** Writes the k3s config drop-in, token files, unit, scripts and the claim. Starts nothing. */
 export const k3sConfig: StepModule<'k3s.config'> = {
   kind: 'k3s.config',
   check,

@@ -12,13 +12,15 @@ import { blocked, type Check, type StepContext, type StepModule } from './step.t
 
 type Context = StepContext<'k3s.release'>
 
-/** Files of ours that get a name of their own, since k3s goes on needing them. */
+/** Drover's files that k3s still needs after the release, with their new names. */
 const MOVED: readonly (readonly [from: string, to: string])[] = [
   [K3S.serverToken, K3S.releasedServerToken],
   [K3S.agentToken, K3S.releasedAgentToken],
   [DROVER.sysctlFile, '/etc/sysctl.d/90-kubelet.conf'],
 ]
-/** What Drover notes about k3s; snapshots stay, and so does a default route, without which k3s can't start. */
+/**
+ * Drover's own records about k3s. Snapshots stay, and so does a default route, without which k3s can't start.
+ */
 const REMOVED: readonly string[] = [K3S.dropIn, ...K3S_MARKS, DROVER.sysctlBefore, K3S.nextBinary]
 
 const envOf = (role: Role): AbsolutePath => absolutePath(`${unitFileOf(role)}.env`)
@@ -53,8 +55,8 @@ const pathsOf = async (host: HostReader, role: Role): Promise<readonly AbsoluteP
 ]
 
 /**
- * The new files come first, so that k3s finds its settings whenever it starts; the claim goes last, since
- * without it nothing is left to do.
+ * Writes the new files first, so that k3s finds its settings whenever it starts. The claim is removed last,
+ * because its absence means that the step is complete.
  */
 const apply = async (host: HostWriter, { params }: Context): Promise<{ changed: string[] }> => {
   const { role } = params
@@ -76,7 +78,7 @@ const verify: StepModule<'k3s.release'>['verify'] = async (host, { params }, rec
   return { changed: (receipt as { changed?: string[] } | null)?.changed ?? [] }
 }
 
-/** Gives a k3s back: it keeps running, with its settings in files of k3s's own. */
+/** Releases k3s from Drover's management. It keeps running, with its settings in standard k3s files. */
 export const k3sRelease: StepModule<'k3s.release'> = {
   kind: 'k3s.release',
   check,

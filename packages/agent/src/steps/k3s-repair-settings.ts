@@ -32,7 +32,10 @@ const apply = async (host: HostWriter, { params }: Context): Promise<null> => {
   return null
 }
 
-/** Restores damaged keys of 60-adopted.yaml from before-drover. A k3s that keeps exiting recovers by itself. */
+/**
+ * Restores damaged keys of 60-adopted.yaml from before-drover. A crash-looping k3s then recovers
+ * automatically.
+ */
 export const k3sRepairSettings: StepModule<'k3s.repair-settings'> = {
   kind: 'k3s.repair-settings',
   check,

@@ -23,14 +23,14 @@ import { readStood, standAgain, StoodSchema, stopServer, writeClaim } from './pi
 
 type Context = StepContext<'k3s.restore'>
 
-/** etcd makes room for its write-ahead log at once, two files of 64 MB. */
+/** etcd preallocates its write-ahead log: two files of 64 MB. */
 const RESERVE: Readonly<Record<Datastore, number>> = { sqlite: 64 * MIB, etcd: 192 * MIB }
 const UNIT = unitOf('server')
 
-/** Where the state before goes. */
+/** The directory that keeps the data from before the restore. */
 const asideOf = ({ params }: Context): AbsolutePath => dataAside(params.incarnation)
 
-/** Where the claim is already of the new incarnation the snapshot is in its place: it is written last. */
+/** The claim is written last, so if it already has the new incarnation, the snapshot is in place. */
 const againstClaim = async (host: HostReader, context: Context): Promise<Check | null> => {
   const { params, order } = context
   const claim = await earlierClaim(host, params)
@@ -47,11 +47,11 @@ const againstClaim = async (host: HostReader, context: Context): Promise<Check |
 
 const orNone = (text: string): string => (text === '' ? 'none' : text)
 
-/** An unknown version cannot be compared: its snapshot may be read by any k3s that is there. */
+/** A snapshot of unknown version can't be compared, so any installed k3s may read it. */
 const isNewer = (taken: string, have: string): boolean =>
   have === '' || (/^v\d/.test(taken) && compareVersions(taken, have) > 0)
 
-/** What forbids the k3s that is here to start on the snapshot. */
+/** Returns why the installed k3s can't start from the snapshot, or null. */
 const againstK3s = async (
   host: HostReader,
   { params }: Context,
@@ -121,7 +121,7 @@ const check = async (host: HostReader, context: Context): Promise<Check> => {
     : { is: 'needed', said: 'the snapshot is complete and fits' }
 }
 
-/** A claim that is of the new incarnation already says that the data are in their place. */
+/** A claim with the new incarnation means that the restored data is in place. */
 const isPromised = async (host: HostReader, { params }: Context): Promise<boolean> =>
   typeof (await heldClaim(host, params)) !== 'string'
 
@@ -130,7 +130,8 @@ const apply = async (host: HostWriter, context: Context): Promise<null> => {
   if (!(await isPromised(host, context))) {
     if (datastore === 'etcd') await putEtcdBack(host, context)
     else await putSqliteBack(host, context)
-    // These are the data of a cluster that has been up: nothing may take them for a first start that was cut short.
+    // The restored data is from a cluster that has run, so it must not be mistaken for an interrupted first
+    // start.
     if (!(await host.files.has(AT.wasActive))) await host.files.write(AT.wasActive, '', 0o644)
     await writeClaim(host, { cluster, incarnation, seed })
   }
@@ -160,8 +161,8 @@ const putBackData = async (host: HostWriter, context: Context, hadData: boolean)
 }
 
 /**
- * Puts a snapshot in the place of a server's datastore; k3s is stopped and stays so until the step that
- * starts it.
+ * Replaces a server's datastore with a snapshot. k3s is stopped, and stays stopped until a later step starts
+ * it.
  */
 export const k3sRestore: StepModule<'k3s.restore'> = {
   kind: 'k3s.restore',

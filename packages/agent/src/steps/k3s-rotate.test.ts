@@ -19,13 +19,16 @@ const OLD = SECRETS['server-token']
 const textOf = (root: string, path: string): string => readFileSync(`${root}${path}`, 'utf8')
 const fatal = (text: string): string => `time="t" level=fatal msg="${text}"`
 
-/** k3s's list of tokens, as its last start left it. */
+/** Writes k3s's token list as its last start would have left it. */
 const putList = (root: string, server: string): void => {
   mkdirSync(`${root}${K3S.data}/server/cred`, { recursive: true })
   writeFileSync(`${root}${K3S.data}/server/cred/passwd`, `${server},server,server,k3s:server\n`)
 }
 
-/** A host whose k3s answers so, one after the other, and notes what it was asked and what its list said then. */
+/**
+ * A host whose k3s responds with these statuses in order, and records each request with the token list at
+ * that time.
+ */
 const answering = (
   root: string,
   statuses: number[],
@@ -41,7 +44,7 @@ const answering = (
     },
   })
 
-/** A CA as k3s keeps each of its five. */
+/** Writes k3s's five CAs in its own layout. */
 const putCas = async (root: string): Promise<void> => {
   const tls = `${root}${K3S.data}/server/tls`
   mkdirSync(`${tls}/etcd`, { recursive: true })

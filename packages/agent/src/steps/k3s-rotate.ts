@@ -39,14 +39,14 @@ const giveToken = async (host: HostWriter, { secrets }: Context): Promise<void> 
   )
 }
 
-/** The datastore has the new token already, and k3s has been started since with the old one. */
+/** True if the datastore already has the new token, but k3s has since been started with the old one. */
 const isAhead = ({ params }: Context, error: unknown): boolean =>
   params.what === 'server-token' &&
   error instanceof DroverError &&
   error.code === 'k3s.token' &&
   /different token/.test(error.evidence)
 
-/** What k3s logs from now on counts: it tries again every few seconds. */
+/** Only new log lines count, because k3s retries every few seconds. */
 const awaitUp = async (host: HostWriter, context: Context): Promise<void> => {
   const { cursor } = await host.units.log(UNIT, '')
   const { restarts } = await host.units.state(UNIT)
@@ -56,8 +56,8 @@ const awaitUp = async (host: HostWriter, context: Context): Promise<void> => {
 const MOST_REMEDIES = 3
 
 /**
- * After a power cut in the middle of an earlier try k3s may refuse what is on this disk, one thing after the
- * other.
+ * After a power cut during an earlier attempt, k3s may reject several files on this disk in turn. Each
+ * failure is repaired and the start retried.
  */
 const bringUp = async (host: HostWriter, context: Context, remedies = 0): Promise<void> => {
   try {
@@ -72,7 +72,10 @@ const bringUp = async (host: HostWriter, context: Context, remedies = 0): Promis
   }
 }
 
-/** From here on k3s starts with the new one alone; gives the prints of those from before. */
+/**
+ * Switches to the new token, after which k3s starts only with that one. Returns the fingerprints of the
+ * earlier tokens.
+ */
 const replaceToken = async (host: HostWriter, context: Context): Promise<readonly string[]> => {
   const token = context.secrets['server-token'] ?? ''
   const earlier = await earlierTokens(host, token)
@@ -81,7 +84,10 @@ const replaceToken = async (host: HostWriter, context: Context): Promise<readonl
   return earlier
 }
 
-/** Replaces what the datastore keeps for all servers, and gives it to this one for its next start. */
+/**
+ * Rotates a credential that the datastore holds for all servers, and installs it on this server for its next
+ * start.
+ */
 export const k3sRotate: StepModule<'k3s.rotate'> = {
   kind: 'k3s.rotate',
   check,
@@ -93,7 +99,7 @@ export const k3sRotate: StepModule<'k3s.rotate'> = {
       what === 'server-token' ? await replaceToken(host, context) : (await readHeld(host)).earlier
     if (what === 'ca') await rotateCa(host, to)
     if (what === 'encryption-keys') await changeKeys(host, context, to)
-    // Written last: it says that all is there.
+    // Written last, because it marks the rotation as complete.
     const { held } = await readHeld(host)
     await host.files.write(
       AT.held,

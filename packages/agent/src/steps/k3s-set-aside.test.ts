@@ -22,7 +22,7 @@ const standing = async (root: string): Promise<string> => {
 
 const LATER = ['tls/etcd/peer-ca.key', 'tls/dynamic-cert.json', 'cred/encryption-config.json']
 
-/** A member whose CAs and keys may be later ones than a snapshot has. */
+/** A server whose CAs and keys may be newer than the snapshot's. */
 const withBootstrapFiles = async (): Promise<string> => {
   const root = await fresh('k3s.set-aside')
   for (const folder of ['tls/etcd', 'cred']) mkdirSync(`${root}${SERVER}/${folder}`, { recursive: true })

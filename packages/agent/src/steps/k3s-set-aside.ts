@@ -26,7 +26,7 @@ const check = async (host: HostReader, context: Context): Promise<Check> => {
     : { is: 'needed', said: `this host is on incarnation ${String(claim.incarnation)}` }
 }
 
-/** Data that somebody's k3s made after the others were set aside are kept beside them. */
+/** If k3s created new data after the old data was moved away, the new data is kept next to it. */
 const moveData = async (host: HostWriter, context: Context): Promise<void> => {
   if (!(await host.files.has(DATASTORE.folder))) return
   const isTaken = await host.files.has(asideOf(context))
@@ -42,7 +42,7 @@ const apply = async (host: HostWriter, context: Context): Promise<null> => {
   await stopServer(host)
   await moveData(host, context)
   await setBootstrapAside(host, asideOf(context))
-  // In the new incarnation it never was a member: it joins as one that is new.
+  // The server was never a member of the new incarnation, so it joins as a new one.
   await host.files.remove(AT.wasActive)
   await writeClaim(host, { cluster, incarnation, seed })
   return null
@@ -61,8 +61,8 @@ const putBack = async (host: HostWriter, context: Context): Promise<void> => {
 }
 
 /**
- * Takes a server out of the incarnation before. Its undo gives the old cluster its member back, which it may:
- * the seed of the new one is not started before every server that can be reached has done this.
+ * Stops a server and moves its data from the previous incarnation away. Undo may safely return it to the old
+ * cluster, because the new first server isn't started until every reachable server has finished this step.
  */
 export const k3sSetAside: StepModule<'k3s.set-aside'> = {
   kind: 'k3s.set-aside',

@@ -30,7 +30,7 @@ import { uncopied } from './pieces/uncopied.ts'
 
 type Context = StepContext<'k3s.start'>
 
-/** Where k3s would make a new cluster on this host, whether it may. */
+/** If starting k3s would initialize a new cluster on this host, checks that this is allowed. */
 const againstSeed = async (
   host: HostReader,
   { order, params }: Context,
@@ -68,7 +68,7 @@ const stillHas = async (host: HostReader, { params }: Context): Promise<string> 
     ? 'it is still running with its old certificates'
     : 'it is still running with its old settings'
 
-/** It is up, and comes up again after a boot. */
+/** True if k3s is up and will start again after a reboot. */
 const isWell = async (host: HostReader, role: Role, unit: UnitState): Promise<boolean> =>
   unit.enabled && (await unitIsUp(host, role, unit)) && !(await isListUnsaved(host))
 
@@ -87,7 +87,7 @@ const check = async (host: HostReader, context: Context): Promise<Check> => {
       ? { is: 'satisfied', said: 'it is running with these settings' }
       : { is: 'partial', said: `it is ${unit.active}` }
   if (isRunning(unit)) return checkRestart(host, context)
-  // A restart that was asked for before a crash: the ports are still its own.
+  // A restart was requested before a crash, so the ports still belong to k3s itself.
   if (unit.active === 'deactivating') return { is: 'needed', said: 'it is stopping' }
   const [port] = await heldPorts(host, context)
   return port === undefined
@@ -123,8 +123,8 @@ const awaitStart = async (host: HostReader, context: Context): Promise<void> => 
 const MOST_LOOKS = 120
 
 /**
- * k3s on a server whose etcd member was removed stays down for ever; it joins as a new member once it is
- * restarted.
+ * k3s stays down permanently on a server whose etcd member was removed. After a restart it joins as a new
+ * member.
  */
 const mayRejoin = async (host: HostReader, error: unknown): Promise<boolean> =>
   error instanceof DroverError && error.code === 'k3s.removed' && (await namesServer(host))
@@ -132,9 +132,9 @@ const mayRejoin = async (host: HostReader, error: unknown): Promise<boolean> =>
 const TOMBSTONE = below(DATASTORE.etcd, 'tombstone')
 
 /**
- * k3s leaves a mark by which its next start sets the data of the lost member aside; without it that start
- * would end as this one. It is stopped before it is started: until it has ended it goes on to say that its
- * member is gone.
+ * Waits for the tombstone file that makes k3s's next start move the removed member's data away; without it
+ * that start would fail the same way. k3s is then stopped, because it keeps logging the removal until it
+ * exits.
  */
 const prepareRejoin = async (host: HostWriter, context: Context): Promise<void> => {
   context.say('its etcd member has been removed in the meantime; restarting k3s so that it joins again')
@@ -147,10 +147,7 @@ const prepareRejoin = async (host: HostWriter, context: Context): Promise<void> 
   await host.units.stop(unitOf(context.params.role))
 }
 
-/**
- * Gets over what kept a start from coming up, where there is a remedy, and starts anew; throws the error
- * again where there is none.
- */
+/** Fixes the cause of a failed start and starts k3s again. Rethrows the error if there is no known fix. */
 const remedy = async (host: HostWriter, context: Context, error: unknown): Promise<void> => {
   if (await mayCure(host, context, error)) await cure(host, context)
   else if (await mayRejoin(host, error)) await prepareRejoin(host, context)
@@ -197,8 +194,9 @@ const verify: StepModule<'k3s.start'>['verify'] = async (host, context, receipt)
 }
 
 /**
- * A server beside others may have a vote by now, even where its etcd does not answer: stopping it could cost
- * the quorum of the others, so it is left running. Until etcd took it in there is no such folder.
+ * True if this joining server may already be an etcd voter, even if its etcd doesn't respond. Stopping it
+ * could cost the others their quorum, so it is left running. The member directory only exists once etcd has
+ * admitted it.
  */
 const mayVote = async (host: HostReader, { params }: Context): Promise<boolean> =>
   params.role === 'server' && (await host.files.has(DATASTORE.member)) && (await namesServer(host))
@@ -206,8 +204,8 @@ const mayVote = async (host: HostReader, { params }: Context): Promise<boolean> 
 const MOST_UNDO_LOOKS = 60
 
 /**
- * For new certificates k3s is stopped, and not just restarted: it goes on as it was told to before, and is
- * looked at for a minute.
+ * Renewing certificates stops k3s instead of restarting it, so undo has to start it again. Waits up to a
+ * minute for it.
  */
 const startAgain = async (host: HostWriter, name: string, started: string): Promise<void> => {
   await host.files.write(AT.started, started, 0o644)
@@ -247,7 +245,7 @@ const putBack = async (
   await putBackMark(host, context, was)
 }
 
-/** Starts k3s, or restarts it where it runs with older settings, and stays until it is up. */
+/** Starts k3s, or restarts it if it runs with outdated settings, and waits until it is up. */
 export const k3sStart: StepModule<'k3s.start'> = {
   kind: 'k3s.start',
   check,

@@ -34,10 +34,7 @@ const keysIn = (root: string, path: string): readonly unknown[] => {
   return rows
 }
 
-/**
- * Takes the power at the first change that `at` names, after it has happened, and carries the order on after
- * a boot.
- */
+/** Cuts the power after the first change that matches `at`, then reboots and resumes the order. */
 const cutAt = async (
   root: string,
   at: (name: ChangeName, what: string) => boolean,
@@ -61,7 +58,7 @@ const cutAt = async (
   return { atBoot, end: await carryOut({ root, order: order() }) }
 }
 
-/** A server on SQLite as if nothing had been. */
+/** Asserts that the server runs on SQLite with no trace of the migration. */
 const expectAsBefore = async (
   root: string,
   before: { readonly keys: readonly unknown[]; readonly dropIn: string },

@@ -30,7 +30,7 @@ import { type Blocked, blocked, type Check, type StepContext, type StepModule } 
 type Context = StepContext<'k3s.to-etcd'>
 
 const UNIT = unitOf('server')
-/** What etcd lays out for its log before it writes anything, and what stays free. */
+/** Space that etcd preallocates for its log, plus a margin that stays free. */
 const RESERVE = 256 * MIB
 
 const copyOf = ({ params }: Context): AbsolutePath => absolutePath(beforeEtcd(params.incarnation))
@@ -46,7 +46,9 @@ const againstHost = async (host: HostReader, { params, order }: Context): Promis
   return unitIsOurs(unit) ? null : blocked('k3s.foreign', `${unitFileOf('server')} wasn't written by Drover`)
 }
 
-/** Room for the copy, for what etcd makes of it, and for its log; and the ports that it will take. */
+/**
+ * Checks that there is space for the backup, the etcd database and its log, and that etcd's ports are free.
+ */
 const againstRoom = async (host: HostReader): Promise<Blocked | null> => {
   const space = tooLittleSpace(DATASTORE.folder, {
     free: await host.files.freeBytes(DATASTORE.folder),
@@ -63,7 +65,7 @@ const againstRoom = async (host: HostReader): Promise<Blocked | null> => {
 const hasSettings = async (host: HostReader, { params }: Context): Promise<boolean> =>
   (await host.files.text(AT.dropIn)) === renderConfig(params.config)
 
-/** True while k3s runs with these settings: what it has begun it may end. */
+/** True if k3s is running with the etcd settings. A migration it has started is then allowed to finish. */
 const runsOnEtcd = async (host: HostReader, context: Context): Promise<boolean> =>
   (await hasSettings(host, context)) &&
   isRunning(await host.units.state(UNIT)) &&
@@ -108,11 +110,14 @@ const stop = async (host: HostWriter): Promise<void> => {
   if (!isStopped(await host.units.state(UNIT))) await host.units.stop(UNIT)
 }
 
-/** True where the disk holds more or less than the SQLite of before, so that only the copy has all of it. */
+/**
+ * True if the datastore is no longer just the original SQLite database, so that only the backup is known to
+ * be complete.
+ */
 const isTouched = async (host: HostReader): Promise<boolean> =>
   (await host.files.has(DATASTORE.member)) || !(await host.files.has(DATASTORE.sqlite))
 
-/** Stopped, with a whole copy beside it. */
+/** Leaves k3s stopped on SQLite, with a complete backup next to the datastore. */
 const prepare = async (host: HostWriter, context: Context): Promise<void> => {
   const copy = copyOf(context)
   const isBack = await isTouched(host)
@@ -133,7 +138,7 @@ const apply = async (host: HostWriter, context: Context): Promise<{ seconds: num
   const began = context.elapsed()
   await holdDown(host)
   if (!(await isWhole(host)) && !(await runsOnEtcd(host, context))) await prepare(host, context)
-  // The settings by which the next start moves the objects come last.
+  // The settings that trigger the migration at the next start are written last.
   if (!(await hasSettings(host, context)))
     await host.files.write(AT.dropIn, renderConfig(context.params.config), 0o600)
   await startOnce(host, { role: 'server', order: context.order.id })
@@ -144,7 +149,7 @@ const apply = async (host: HostWriter, context: Context): Promise<{ seconds: num
 
 const MOST_LOOKS = 120
 
-/** A copy that somebody took away leaves nothing to compare with. */
+/** If the backup was deleted, there is nothing to compare with. */
 const compared = async (host: HostReader, copy: AbsolutePath): Promise<Compared> =>
   (await isCopied(host, copy))
     ? compareObjects(host, await host.sqlite.objectKeys(copiedDatabase(copy)))
@@ -192,8 +197,8 @@ const startAgain = async (host: HostWriter, context: Context): Promise<void> => 
 }
 
 /**
- * SQLite as it was, with the settings and the mark of before; where k3s was never stopped it goes on as if
- * nothing had been.
+ * Restores the SQLite database, the settings and the start record. If k3s was never stopped, it keeps running
+ * undisturbed.
  */
 const goBack = async (host: HostWriter, context: Context, was: Notes): Promise<void> => {
   if ((await isTouched(host)) || (await hasSettings(host, context))) {
@@ -210,8 +215,8 @@ const goBack = async (host: HostWriter, context: Context, was: Notes): Promise<v
 }
 
 /**
- * Moves a server from SQLite to etcd: k3s starts on etcd only once a whole copy lies beside it, and goes back
- * to that where it does not come up.
+ * Migrates a server from SQLite to etcd. k3s only starts on etcd once a complete backup exists, and is rolled
+ * back to it if it doesn't come up.
  */
 export const k3sToEtcd: StepModule<'k3s.to-etcd'> = {
   kind: 'k3s.to-etcd',

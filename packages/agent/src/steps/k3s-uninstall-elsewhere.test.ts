@@ -20,7 +20,7 @@ const fresh = createModels()
 const uninstall = (root: string) => carryOut({ root, order: orderOf('k3s.uninstall') })
 const DATA = '/var/lib/rancher/k3s'
 
-/** Moves a folder of k3s to another place and leaves a link, as people do whose disk is too small. */
+/** Moves a k3s directory and leaves a symlink, as users do when a disk is too small. */
 const putElsewhere = (root: string, folder: string, to: string): void => {
   mkdirSync(dirname(`${root}${to}`), { recursive: true })
   renameSync(`${root}${folder}`, `${root}${to}`)

@@ -68,7 +68,7 @@ const killAll = async (host: HostWriter, context: Context, where: Whereabouts): 
   return killed
 }
 
-/** The cgroups that the kubelet made through systemd; stopping the topmost takes those below with it. */
+/** The cgroups that the kubelet created through systemd. Stopping the top slice stops all below it. */
 const PODS_SLICE = 'kubepods.slice'
 
 const stopSlice = async (host: HostWriter): Promise<void> => {
@@ -76,7 +76,9 @@ const stopSlice = async (host: HostWriter): Promise<void> => {
   if (slice.active === 'active') await host.units.stop(PODS_SLICE)
 }
 
-/** What is still mounted then holds volumes of pods: their content must not be touched. */
+/**
+ * Throws if anything stays mounted, because such mounts hold pod volumes whose content must not be deleted.
+ */
 const unmountAll = async (host: HostWriter, where: Whereabouts): Promise<readonly string[]> => {
   const { points } = await ownProcessesAndMounts(host, where)
   for (const point of points) {
@@ -132,7 +134,7 @@ const apply = async (host: HostWriter, context: Context): Promise<{ removed: str
   const where = await readWhereabouts(host)
   const shared = await readPodsAddress(host)
   const killed = await killAll(host, context, where)
-  // A pod that is killed leaves the address behind that it kept.
+  // A killed pod leaves behind the virtual IP that it held.
   if (shared !== null) await host.tools.change('ip', ['-4', 'address', 'flush', 'to', `${shared}/32`])
   await stopSlice(host)
   const points = await unmountAll(host, where)
@@ -167,8 +169,8 @@ const verify: StepModule<'k3s.uninstall'>['verify'] = async (host, _context, rec
 }
 
 /**
- * Takes k3s off the host and proves that nothing of it is left; the claim goes last, so that a cut uninstall
- * goes on.
+ * Removes k3s from the host and verifies that nothing is left. The claim is removed last, so that an
+ * interrupted uninstall can resume.
  */
 export const k3sUninstall: StepModule<'k3s.uninstall'> = {
   kind: 'k3s.uninstall',

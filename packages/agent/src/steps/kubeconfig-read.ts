@@ -28,8 +28,8 @@ const recipient = ({ order }: Context): Uint8Array => {
 }
 
 /**
- * Reads the admin kubeconfig, puts the address for people into it and seals it to the key that the order
- * names.
+ * Reads the admin kubeconfig, sets the server address that users connect to, and seals it to the key in the
+ * order.
  */
 export const kubeconfigRead: StepModule<'kubeconfig.read'> = {
   kind: 'kubeconfig.read',

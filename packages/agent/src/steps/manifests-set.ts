@@ -31,7 +31,7 @@ const check = async (host: HostReader, context: Context): Promise<Check> => {
     : { is: 'needed', said: `to be changed: ${files.map(({ name }) => name).join(', ')}` }
 }
 
-/** k3s never sees half a file: it comes to another folder first, and is written whole. */
+/** Downloads to another directory first and then writes atomically, so that k3s never sees a partial file. */
 const bring = async (
   host: HostWriter,
   context: Context,
@@ -46,7 +46,10 @@ const bring = async (
   await host.files.remove(to)
 }
 
-/** Before its manifest, which has k3s ask for it, and tells that this is still to be done. */
+/**
+ * The chart is installed before its manifest, because the manifest makes k3s request it and marks the work as
+ * done.
+ */
 const setChart = async (host: HostWriter, context: Context, file: Wanted): Promise<void> => {
   const path = chartPath(file)
   if (path !== null && file.chart !== undefined) await bring(host, context, { path, sha256: file.chart })
@@ -60,8 +63,8 @@ const note: StepModule<'manifests.set'>['note'] = async (host, { order, params: 
 }
 
 /**
- * Before the file goes, which tells that this is still to be done: k3s itself keeps its record of it. Where
- * it isn't up there is nobody to ask.
+ * Deletes the Addon object, which k3s would keep. This runs before the file is removed, because the file
+ * marks the work as pending. Skipped if k3s isn't running.
  */
 const forget = async (host: HostWriter, { name }: Wanted): Promise<void> => {
   if ((await host.units.state(unitOf('server'))).active !== 'active') return
@@ -76,7 +79,7 @@ const forget = async (host: HostWriter, { name }: Wanted): Promise<void> => {
 
 const apply = async (host: HostWriter, context: Context): Promise<{ changed: string[] }> => {
   const files = await differing(host, context)
-  // As k3s makes them: on a server that has never run there are none.
+  // Create the directories as k3s would. A server that has never run doesn't have them.
   for (const folder of [`${K3S.data}/server`, MANIFESTS])
     if (!(await host.files.has(absolutePath(folder))))
       await host.files.makeFolder(absolutePath(folder), 0o700)
@@ -92,7 +95,7 @@ const apply = async (host: HostWriter, context: Context): Promise<{ changed: str
   return { changed: files.map(({ name }) => name) }
 }
 
-/** Makes Drover's own manifests on a server what they are to be; k3s looks for changes every 15 s. */
+/** Syncs Drover's manifests on a server. k3s polls for changes every 15 s. */
 export const manifestsSet: StepModule<'manifests.set'> = {
   kind: 'manifests.set',
   check,

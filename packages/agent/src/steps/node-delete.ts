@@ -12,7 +12,7 @@ const check: StepModule<'node.delete'>['check'] = async (host, { order, params }
     ? blocked('node.delete', "a host can't delete its own Node")
     : checkNode(host, params)
 
-/** k3s takes the etcd member of a server out first, for which it waits for its peers. */
+/** k3s first removes a server's etcd member, and waits for its peers to do so. */
 const PATIENCE_S = 60
 const ROOM = 20_000
 
@@ -33,7 +33,7 @@ const HeldSchema = z.object({
   metadata: z.object({ deletionTimestamp: z.string(), finalizers: z.array(z.string().max(300)).min(1) }),
 })
 
-/** The finalizers that keep a Node that is being deleted; empty where none do, or nobody says. */
+/** The finalizers that block a Node's deletion. Empty if there are none or the API doesn't respond. */
 const finalizersOf = async (host: HostReader, node: string): Promise<readonly string[]> => {
   const answer = await host.kube.ask(`/api/v1/nodes/${node}`)
   return jsonAs(HeldSchema, answer?.body ?? '')?.metadata.finalizers ?? []
@@ -53,8 +53,8 @@ const eraseNode = async (host: HostWriter, node: string): Promise<void> => {
 }
 
 /**
- * Records of snapshots that k3s itself took on the server: it only looks after them where it takes some,
- * which Drover has it not do. They do no harm where they stay.
+ * Deletes the records of snapshots that k3s took on this server. k3s only cleans them up when its own
+ * snapshots are enabled, and Drover disables those. Leftover records are harmless.
  */
 const eraseRecords = async (host: HostWriter, node: string): Promise<void> => {
   const label = `etcd.k3s.cattle.io/snapshot-storage-node=${node}`
@@ -73,7 +73,7 @@ const apply = async (host: HostWriter, context: Context): Promise<{ seconds: num
   return { seconds: Math.round((context.elapsed() - began) / 1000) }
 }
 
-/** A k3s that still runs on the host makes its Node anew within seconds. */
+/** A k3s that is still running on the host re-registers its Node within seconds. */
 const LOOKS = 5
 
 const verify: StepModule<'node.delete'>['verify'] = async (host, { params }, receipt) => {
@@ -88,7 +88,7 @@ const verify: StepModule<'node.delete'>['verify'] = async (host, { params }, rec
   return z.strictObject({ seconds: z.int() }).parse(receipt ?? { seconds: 0 })
 }
 
-/** Deletes the Node of a host that has left, and looks for some seconds whether it stays away. */
+/** Deletes the Node of a host that has left, and checks for a few seconds that it doesn't come back. */
 export const nodeDelete: StepModule<'node.delete'> = {
   kind: 'node.delete',
   check,

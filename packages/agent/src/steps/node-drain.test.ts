@@ -16,7 +16,7 @@ const ALONE =
   'error: unable to drain node "two" due to error: cannot delete cannot delete Pods that declare no controller (use --force to override): default/bare, continuing command...\n'
 const cordons = (root: string): readonly string[] => ledgerOf(root).filter((line) => line.includes('cordon'))
 
-/** A clock by which each try of kubectl takes its 15 s. */
+/** A step context with a fake clock by which each kubectl attempt takes 15 s. */
 const contextOf = (said: string[], more: { readonly force?: true } = {}): StepContext<'node.drain'> => {
   let now = 0
   const order = orderOf('node.drain') as StepContext<'node.drain'>['order']

@@ -11,13 +11,13 @@ import type { StepContext, StepModule } from './step.ts'
 
 type Context = StepContext<'node.drain'>
 
-/** One try of kubectl; after it is told what holds it up. */
+/** The timeout of one `kubectl drain`. The blockers are reported after each attempt. */
 const TRY_S = 15
-/** All tries together. */
+/** The time limit for all attempts together. */
 const GIVE_UP = 300_000
 const ROOM = 20_000
 
-/** What kubectl answers to a question; nothing where it fails: then the sentence says less. */
+/** Returns kubectl's output, or an empty string if it fails. The message is then less detailed. */
 const ask = async (host: HostWriter, args: readonly string[]): Promise<string> => {
   const { code, stdout } = await host.kube.kubectl(args, ROOM)
   return code === 0 ? stdout : ''
@@ -26,10 +26,10 @@ const ask = async (host: HostWriter, args: readonly string[]): Promise<string> =
 const podsOn = async (host: HostWriter, node: string): Promise<ReturnType<typeof readPods>> =>
   readPods(await ask(host, HELD_QUERIES.pods(node)), await ask(host, HELD_QUERIES.volumes))
 
-/** What keeps pods on a Node, and what deleting them anyway would do; both for people. */
+/** Two messages: what keeps pods on a Node, and what force-deleting them would do. */
 type Held = { readonly waits: string; readonly forced: string }
 
-/** Says what keeps pods on the Node. Throws where trying again does not help. */
+/** Explains what keeps pods on the Node. Throws if retrying won't help. */
 const waitsFor = async (host: HostWriter, node: string, ran: RunResult): Promise<Held> => {
   const { alone, held } = readDrain(ran.stderr)
   const pods = alone.length + held.length === 0 ? [] : await podsOn(host, node)
@@ -52,7 +52,10 @@ const waitsFor = async (host: HostWriter, node: string, ran: RunResult): Promise
 
 const NotesSchema = z.strictObject({ cordoned: z.boolean() })
 
-/** Deletes pods where a person has said so, instead of asking their budgets; they may end as always. */
+/**
+ * When the operator forces the drain, pods are deleted regardless of their PodDisruptionBudgets. They still
+ * get their grace period.
+ */
 const FORCE = ['--force', '--disable-eviction']
 
 /** Evicts the pods, and returns the seconds since `began`. */
@@ -91,7 +94,7 @@ const apply = async (host: HostWriter, context: Context, notes: unknown): Promis
     if (!NotesSchema.parse(notes).cordoned) await markNode(host, node)
     return { seconds: await evictPods(host, context, began) }
   }
-  // Force deletes pods, never the last replica of a volume.
+  // A forced drain deletes pods, but never the last replica of a volume.
   await evictReplicas(host, context, began + GIVE_UP)
   const seconds = await evictPods(host, context, began)
   // Otherwise a host that joins under this name would get no replicas.
@@ -106,14 +109,16 @@ const verify: StepModule<'node.drain'>['verify'] = async (host, { params }, rece
   return z.strictObject({ seconds: z.int() }).parse(receipt ?? { seconds: 0 })
 }
 
-/** Has a Node that was drained in vain take pods again, unless somebody else had cordoned it. */
+/** Uncordons the Node after a failed drain, unless it was already cordoned before. */
 const uncordon = async (host: HostWriter, { params }: Context, notes: unknown): Promise<void> => {
   if (params.returns !== true) await endEviction(host, params.node)
   if (NotesSchema.parse(notes).cordoned || (await host.kube.node(params.node))?.is === 'absent') return
   await openNode(host, params.node)
 }
 
-/** Cordons a Node and evicts its pods; what cannot be evicted is named, and the Node takes pods again. */
+/**
+ * Cordons a Node and evicts its pods. If some can't be evicted, they are reported and the Node is uncordoned.
+ */
 export const nodeDrain: StepModule<'node.drain'> = {
   kind: 'node.drain',
   check: (host, { params }) => checkNode(host, params),

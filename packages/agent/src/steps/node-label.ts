@@ -8,7 +8,7 @@ import type { Check, StepContext, StepModule } from './step.ts'
 type Context = StepContext<'node.label'>
 
 const ROOM = 20_000
-/** Kubelet and controllers write to a Node too; each time the patch is made anew. */
+/** The kubelet and controllers also write to the Node, so the patch is recomputed for each attempt. */
 const TRIES = 5
 
 const readNode = async (host: HostReader, node: string): Promise<MarkedNode | null> => {
@@ -54,10 +54,7 @@ const verify: StepModule<'node.label'>['verify'] = async (host, { params }) => {
   return {}
 }
 
-/**
- * Gives a Node the labels and taints of the spec and takes back those that Drover gave it before, in one
- * change.
- */
+/** Applies the spec's labels and taints to a Node and removes those that Drover set earlier, in one patch. */
 export const nodeLabel: StepModule<'node.label'> = {
   kind: 'node.label',
   check,

@@ -21,7 +21,7 @@ const verify: StepModule<'node.uncordon'>['verify'] = async (host, { params }) =
   return {}
 }
 
-/** Has a Node accept pods again that Drover drained; one that somebody else has cordoned is left alone. */
+/** Uncordons a Node that Drover drained. A Node that the operator cordoned is left unchanged. */
 export const nodeUncordon: StepModule<'node.uncordon'> = {
   kind: 'node.uncordon',
   check,

@@ -10,7 +10,7 @@ import type { StepContext, StepModule } from './step.ts'
 
 type Context = StepContext<'packages.install'>
 
-/** The package manager outlives the step: it must not be cut short. */
+/** The package manager runs in its own unit and outlives the step, because it must not be interrupted. */
 const UNIT = 'drover-packages'
 /** needrestart would restart other services, k3s among them. */
 const QUIET = 'Environment=DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1'
@@ -25,7 +25,7 @@ const awaitEnd = async (host: HostWriter, { say, signal }: Context): Promise<voi
 
 const install = async (host: HostWriter, context: Context, manager: PackageManager): Promise<void> => {
   const { before, install: command } = packageCommands(manager, context.params.addon)
-  // That of an attempt before this one may still be at it.
+  // The package manager of an earlier attempt may still be running.
   await awaitEnd(host, context)
   const properties = [QUIET, 'TimeoutStartSec=300', ...before.map((line) => `ExecStartPre=-${line}`)]
   await runAsUnit(host.tools, { unit: UNIT, options: ['--no-block', '--collect'], properties, command })
@@ -33,7 +33,10 @@ const install = async (host: HostWriter, context: Context, manager: PackageManag
   await awaitEnd(host, context)
 }
 
-/** Only its programs count, so that a host without package sources can be prepared by hand. */
+/**
+ * Success depends only on the programs being present, so that a host without package repositories can be
+ * prepared by hand.
+ */
 const apply = async (host: HostWriter, context: Context): Promise<null> => {
   const { addon } = context.params
   const { programs, unit, module } = PACKAGE_SETS[addon]
@@ -56,7 +59,10 @@ const apply = async (host: HostWriter, context: Context): Promise<null> => {
   return null
 }
 
-/** Installs what an add-on needs. A kernel without its module is named by the plan, and is no failure here. */
+/**
+ * Installs the packages that an add-on needs. A missing kernel module is reported in the plan and isn't a
+ * failure here.
+ */
 export const packagesInstall: StepModule<'packages.install'> = {
   kind: 'packages.install',
   check: async (host, { params: { addon } }) =>

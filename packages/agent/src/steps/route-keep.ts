@@ -12,7 +12,7 @@ type Context = StepContext<'route.keep'>
 
 const POLL = 100
 
-/** What of somebody else stands where our unit and our addresses would. */
+/** Returns a message if a unit or route that Drover didn't create conflicts with its own, otherwise null. */
 const taken = async (host: HostReader): Promise<string | null> => {
   const text = await host.files.text(ROUTE_UNIT_FILE)
   if (text !== null && !unitIsOurs(text)) return `${ROUTE.unitFile} wasn't written by Drover`
@@ -47,7 +47,7 @@ const note: StepModule<'route.keep'>['note'] = async (host, { order }) => {
   }
 }
 
-/** Stays until the unit has ended its work, one way or the other. */
+/** Waits until the route unit has succeeded or failed. */
 const awaitUnit = async (host: HostReader, { signal }: Context): Promise<void> => {
   for (;;) {
     const { active } = await host.units.state(ROUTE.unit)
@@ -98,5 +98,7 @@ const undo = async (host: HostWriter, _context: Context, notes: unknown): Promis
     await host.tools.change('ip', ['link', 'delete', 'dev', ROUTE.link])
 }
 
-/** Makes the default route that a host lacks, and has systemd make it again at each boot. */
+/**
+ * Adds a default route to a host that has none, and installs a systemd unit that recreates it at each boot.
+ */
 export const routeKeep: StepModule<'route.keep'> = { kind: 'route.keep', check, note, apply, verify, undo }

@@ -10,8 +10,8 @@ import { blocked, type Check, type StepContext, type StepModule } from './step.t
 type Context = StepContext<'schedule.set'>
 
 /**
- * What this host cannot plan: an expression that node-cron reads otherwise than Drover, or a zone that its
- * Node does not know.
+ * Returns why this host can't run a schedule: node-cron rejects its expression, or the local Node.js doesn't
+ * know its time zone.
  */
 const unknown = async (schedules: readonly Schedule[]): Promise<string | null> => {
   const { validate } = await import('node-cron')
@@ -45,7 +45,10 @@ const check = async (host: HostReader, context: Context): Promise<Check> => {
     : { is: 'needed', said: 'the schedules are different' }
 }
 
-/** Times are counted from the order on, by the coordinator's clock: repeated, the step writes the same bytes. */
+/**
+ * Schedules take effect at the order's creation time by the coordinator's clock, so a repeated step writes
+ * the same bytes.
+ */
 const apply = async (host: HostWriter, { params: { cluster, schedules }, order }: Context): Promise<null> => {
   if (schedules.length > 0) {
     await host.files.write(SCHEDULES, renderSchedules({ cluster, since: order.createdAt, schedules }), 0o600)
@@ -56,7 +59,7 @@ const apply = async (host: HostWriter, { params: { cluster, schedules }, order }
   return null
 }
 
-/** Replaces the host's schedules; the resident agent sees the new file and goes by it. */
+/** Replaces the host's schedules. The resident agent picks up the new file. */
 export const scheduleSet: StepModule<'schedule.set'> = {
   kind: 'schedule.set',
   check,

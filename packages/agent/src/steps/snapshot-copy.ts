@@ -36,8 +36,8 @@ const check = async (host: HostReader, context: Context): Promise<Check> => {
 }
 
 /**
- * The file is read once before anything leaves: one that has rotted is not sent, and would be sealed under
- * numbers that its good bytes have been sealed under.
+ * Verifies the file before anything is uploaded. A corrupt file must not be sent, and would be encrypted with
+ * the same nonces as the original bytes.
  */
 const requireGood = async (host: HostReader, { params, say }: Context): Promise<void> => {
   say('reading the snapshot')
@@ -64,7 +64,7 @@ const verify: StepModule<'snapshot.copy'>['verify'] = async (host, context, rece
   return { bytes: (receipt as { bytes?: number } | null)?.bytes ?? 0 }
 }
 
-/** Copies a snapshot to the coordinator, sealed; the host stays as it is. */
+/** Uploads an encrypted backup of a snapshot to the coordinator. The host is unchanged. */
 export const snapshotCopy: StepModule<'snapshot.copy'> = {
   kind: 'snapshot.copy',
   check,

@@ -24,7 +24,7 @@ const isThere = async (host: HostReader, { params: { snapshot } }: Context): Pro
   (await readCompleteSnapshot(host, snapshot.name))?.sha256 === snapshot.sha256 &&
   (await isIntact(host, snapshot))
 
-/** What forbids the host to take it: it could not be restored here. */
+/** Refuses a snapshot that couldn't be restored on this host. */
 const against = async (host: HostReader, { params: { snapshot } }: Context): Promise<Blocked | null> => {
   const claim = await readClaim(host)
   if (claim === null || claim === 'damaged')
@@ -56,7 +56,7 @@ const check = async (host: HostReader, context: Context): Promise<Check> => {
     : { is: 'needed', said: "it doesn't exist yet" }
 }
 
-/** What says that it is whole is written last, once the bytes are those of the snapshot. */
+/** meta.json marks the snapshot as complete, so it is written last, after the hash is verified. */
 const apply = async (host: HostWriter, context: Context): Promise<null> => {
   const {
     params: { snapshot },
@@ -94,7 +94,10 @@ const apply = async (host: HostWriter, context: Context): Promise<null> => {
 
 const NotesSchema = z.strictObject({ root: z.boolean() })
 
-/** Fetches a snapshot from its copy; a folder is one only once its meta.json is there. */
+/**
+ * Downloads a snapshot from its backup on the coordinator. A directory only counts as a snapshot once it has
+ * a meta.json.
+ */
 export const snapshotFetch: StepModule<'snapshot.fetch'> = {
   kind: 'snapshot.fetch',
   check,
@@ -107,7 +110,7 @@ export const snapshotFetch: StepModule<'snapshot.fetch'> = {
       `${snapshotFile(context.params.snapshot)} isn't the snapshot that was downloaded`,
     )
   },
-  // A folder that was there and not whole held nothing that anybody could use.
+  // If an incomplete directory existed before, it held nothing usable and needn't be restored.
   undo: async (host, { params }, notes) => {
     const { root } = NotesSchema.parse(notes)
     await host.files.remove(metaFile(params.snapshot.name))

@@ -24,7 +24,7 @@ import type { Taken, Taker } from './pieces/taker.ts'
 type Context = StepContext<'snapshot.take'>
 
 const TAKERS: Readonly<Record<Datastore, Taker>> = { sqlite: takeSqlite, etcd: takeEtcd }
-/** What stays free on the disk beside the copy. */
+/** Disk space that must stay free after the snapshot. */
 const RESERVE = 64 * MIB
 
 const againstHost = async (host: HostReader, { params }: Context): Promise<Blocked | null> => {
@@ -36,7 +36,7 @@ const againstHost = async (host: HostReader, { params }: Context): Promise<Block
   return lacking === null ? null : blocked('snapshot.none', lacking)
 }
 
-/** What a torn one holds is freed first. */
+/** The space of an incomplete snapshot of this name counts as free, because it is removed first. */
 const againstSpace = async (host: HostReader, { params }: Context): Promise<Blocked | null> => {
   const need = (await TAKERS[params.datastore].bytes(host)) + RESERVE
   const free = (await host.files.freeBytes(AT.snapshots)) + (await snapshotBytes(host, params.name))
@@ -67,7 +67,7 @@ const check = async (host: HostReader, context: Context): Promise<Check> => {
     : { is: 'needed', said: "it hasn't been taken yet" }
 }
 
-/** Folders without a meta.json: a crash or a power cut left them, and they only take space. */
+/** Removes directories without a meta.json, which a crash or power cut left behind. */
 const removeTorn = async (host: HostWriter): Promise<void> => {
   for (const name of await snapshotNames(host)) {
     if (!(await host.files.has(metaFile(name)))) await host.files.removeTree(snapshotFolder(name))
@@ -84,7 +84,7 @@ const versionIn = (body: string): string | null => {
   }
 }
 
-/** The k3s that writes the datastore now: by its API, else what is installed. */
+/** The version of the k3s that is writing the datastore: from its API, or else the installed one. */
 const runningVersion = async (host: HostReader): Promise<string> => {
   const answer = await host.kube.ask('/version')
   return (
@@ -117,7 +117,7 @@ const metaOf = async (
 
 const apply = async (host: HostWriter, context: Context): Promise<null> => {
   const { name, datastore } = context.params
-  await host.files.remove(metaFile(name)) // an earlier snapshot of this name may have lost its data
+  await host.files.remove(metaFile(name)) // An earlier snapshot of this name may have lost its data file.
   await removeTorn(host)
   await host.files.makeFolder(AT.snapshots, 0o700)
   await host.files.makeFolder(snapshotFolder(name), 0o700)
@@ -138,8 +138,8 @@ const verify: StepModule<'snapshot.take'>['verify'] = async (host, { params }) =
 const NotesSchema = z.strictObject({ folder: z.boolean() })
 
 /**
- * Takes a snapshot of a server's datastore; a folder is one only once its meta.json is there, which is
- * written last.
+ * Takes a snapshot of a server's datastore. A directory only counts as a snapshot once it has a meta.json,
+ * which is written last.
  */
 export const snapshotTake: StepModule<'snapshot.take'> = {
   kind: 'snapshot.take',

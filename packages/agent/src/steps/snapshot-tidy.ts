@@ -21,7 +21,7 @@ const NotesSchema = z.strictObject({
 })
 type Notes = z.infer<typeof NotesSchema>
 
-/** What may go on this host now by the rule of the order. */
+/** Lists the snapshots and rollback copies that the order's retention rule allows to be removed now. */
 const found = async (
   host: HostReader,
   { params }: Pick<Context, 'params'>,
@@ -54,8 +54,8 @@ const bytesOf = async (
 }
 
 /**
- * What goes is written down before the first of it does: carried on after a crash, the step removes the same,
- * and tells of all.
+ * The list is journaled before anything is removed, so that after a crash the step removes the same items and
+ * reports all of them.
  */
 const note = async (host: HostReader, context: Context): Promise<Notes> => {
   const claim = await readClaim(host)
@@ -68,7 +68,10 @@ const note = async (host: HostReader, context: Context): Promise<Notes> => {
   }
 }
 
-/** A datastore on another disk was set aside with its link; people may have led the new one to the same place. */
+/**
+ * If the datastore was on another disk, its rollback copy is a symlink. The user may have pointed the new
+ * datastore at the same place, and then only the link is removed.
+ */
 const removeAside = async (host: HostWriter, folder: AbsolutePath): Promise<void> => {
   const [live, aside] = [await host.files.realPath(DATASTORE.folder), await host.files.realPath(folder)]
   const isInUse = live !== null && aside !== null && (live === aside || isBelow(live, aside))
@@ -82,7 +85,10 @@ const apply = async (host: HostWriter, _context: Context, notes: unknown): Promi
   return going
 }
 
-/** Removes what Drover kept by itself, where it is old and newer ones are there; never the last good snapshot. */
+/**
+ * Removes Drover's automatic snapshots and rollback copies once they are old and newer ones exist. Never
+ * removes the last good snapshot.
+ */
 export const snapshotTidy: StepModule<'snapshot.tidy'> = {
   kind: 'snapshot.tidy',
   check,

@@ -2,44 +2,47 @@ import type { ErrorCode, Json, StepKind, StepParams, StepResult, TypedOrder } fr
 import type { HostReader, HostWriter } from '../host/host.ts'
 import type { AgentSettings } from '../core/agent-settings.ts'
 
-/** What a host answers when asked whether there is anything to do. `partial`: begun and not whole. */
+/** The result of a step's check phase. `partial` means that the work was started but not finished. */
 export type Check =
   | { readonly is: 'satisfied' | 'needed' | 'partial'; readonly said: string }
   | { readonly is: 'blocked'; readonly code: ErrorCode; readonly said: string; readonly evidence?: string }
 
-/** Why nothing may be begun. */
+/** A check result that prevents the step from starting. */
 export type Blocked = Extract<Check, { is: 'blocked' }>
 
-/** Says why nothing may be begun: by its code, and for people. */
+/** Creates a blocked check result with an error code and a message. */
 export const blocked = (code: ErrorCode, said: string): Blocked => ({ is: 'blocked', code, said })
 
-/** All that a verb knows beside the host. */
+/** Everything a step phase receives besides the host. */
 export type StepContext<K extends StepKind> = {
   readonly order: TypedOrder<K>
   readonly params: StepParams<K>
-  /** The opened secrets of the order by name; they live here and in their final files only. */
+  /** The order's decrypted secrets by name. They exist only here and in their final files. */
   readonly secrets: Readonly<Record<string, string>>
   readonly settings: AgentSettings
-  /** Tells people what is being waited for. */
+  /** Reports what the step is doing or waiting for. */
   readonly say: (detail: string) => void
-  /** Ends when the step's time is over. */
+  /** Aborts when the step times out. */
   readonly signal: AbortSignal
-  /** Milliseconds of a clock that never goes back. */
+  /** Milliseconds since the step started, by a monotonic clock. */
   readonly elapsed: () => number
 }
 
-/** A step's verbs on a host. `apply` and `undo` are idempotent: after a crash they are called again. */
+/** The phases of a step. `apply` and `undo` must be idempotent, because they run again after a crash. */
 export type StepModule<K extends StepKind> = {
   readonly kind: K
-  /** Looks whether there is anything to do; changes nothing. */
+  /** Determines whether there is anything to do, without changing the host. */
   readonly check: (host: HostReader, context: StepContext<K>) => Promise<Check>
-  /** Notes (and sets copies aside of) what is there before the first change; called once per attempt. */
+  /** Records the state before the first change, and makes rollback copies. Called once per attempt. */
   readonly note: (host: HostWriter, context: StepContext<K>) => Promise<Json>
   /** Changes the host and returns a receipt without secrets. */
   readonly apply: (host: HostWriter, context: StepContext<K>, notes: Json) => Promise<Json>
-  /** Reads back and proves it: the only source of "done". The receipt is null where nothing had to be done. */
+  /**
+   * Reads the host back to prove success; only this phase can mark a step as done. The receipt is null if
+   * nothing had to be applied.
+   */
   readonly verify: (host: HostReader, context: StepContext<K>, receipt: Json) => Promise<StepResult<K>>
-  /** Puts back what the notes say, or says why nothing can. */
+  /** Restores the state recorded by `note`, or states why the step has no undo. */
   readonly undo:
     | ((host: HostWriter, context: StepContext<K>, notes: Json) => Promise<void>)
     | 'irreversible'

@@ -38,7 +38,7 @@ const check = async (host: HostReader, context: Context): Promise<Check> => {
     : { is: 'needed', said: reason }
 }
 
-/** The mark goes first: a value that was changed without it could not be put back when k3s goes. */
+/** The original values are saved first, or a changed value couldn't be restored when k3s is uninstalled. */
 const apply = async (host: HostWriter, { params }: Context): Promise<{ changed: readonly string[] }> => {
   const before = sysctlsBefore(await readSysctls(host), params.values)
   await host.files.write(MARK, `${JSON.stringify(before)}\n`, 0o644)
@@ -52,7 +52,7 @@ const verify: StepModule<'sysctl.set'>['verify'] = async (host, context, receipt
   return { changed: (receipt as { changed?: string[] } | null)?.changed ?? [] }
 }
 
-/** Sets kernel values now and at every boot, and notes what was there. */
+/** Sets sysctls now and at every boot, and records their original values. */
 export const sysctlSet: StepModule<'sysctl.set'> = {
   kind: 'sysctl.set',
   check,

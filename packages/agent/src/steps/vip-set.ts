@@ -11,7 +11,7 @@ import { blocked, type Check, type StepContext, type StepModule } from './step.t
 
 type Context = StepContext<'vip.set'>
 
-/** A keepalived that can't read its settings ends within that many ms. */
+/** A keepalived that can't read its config exits within this time. */
 const SETTLES = 1_000
 
 const isSet = async (host: HostReader, part: VipPart | null): Promise<boolean> => {
@@ -47,7 +47,7 @@ const note: StepModule<'vip.set'>['note'] = async (host, { order }) => {
   }
 }
 
-/** Takes the service away; as it ends the address goes from the interface. */
+/** Stops and disables keepalived, which removes the virtual IP from the interface. */
 const end = async (host: HostWriter): Promise<void> => {
   const unit = await host.units.state(VIP.unit)
   if (unit.load !== 'loaded') return
@@ -55,7 +55,7 @@ const end = async (host: HostWriter): Promise<void> => {
   if (unit.enabled) await host.units.disable(VIP.unit)
 }
 
-/** Other servers alone are read anew by a keepalived that runs, and whoever has the address keeps it. */
+/** If only the peers changed, a running keepalived is just reloaded, so the virtual IP doesn't move. */
 const begin = async (host: HostWriter, part: VipPart): Promise<void> => {
   const unit = await host.units.state(VIP.unit)
   const isSame = !isStopped(unit) && (await host.files.text(VIP_AT.unitFile)) === renderVipUnit(part)
@@ -69,7 +69,7 @@ const begin = async (host: HostWriter, part: VipPart): Promise<void> => {
   await host.pause(SETTLES)
 }
 
-/** The mark comes last: until it is there keepalived may not have read what it says. */
+/** The marker file is written last. Until it exists, keepalived may not have loaded the config. */
 const apply = async (host: HostWriter, { params: { vip } }: Context): Promise<null> => {
   if (vip !== null) {
     await begin(host, vip)
@@ -99,5 +99,7 @@ const undo = async (host: HostWriter, _context: Context, notes: unknown): Promis
   if (active) await host.units.start(VIP.unit)
 }
 
-/** Has keepalived keep the shared address with the other servers, or takes the host's part in it away. */
+/**
+ * Configures keepalived to share the virtual IP with the other servers, or removes this host from the group.
+ */
 export const vipSet: StepModule<'vip.set'> = { kind: 'vip.set', check, note, apply, verify, undo }

@@ -6,18 +6,21 @@ import { absolutePath } from '../host/path.ts'
 import { mapAgain, readUnmapped } from './host-ports.ts'
 import type { Upkeep } from './upkeep.ts'
 
-/** What is in force, what is kept, and what is amiss beside; null where nothing could carry rules out. */
+/**
+ * The active rules, the committed rules, and any fault outside Drover's table. Null if the host has no
+ * firewall backend.
+ */
 type Seen = (FirewallSeen & { readonly kept: Digests | null; readonly beside: Beside | null }) | null
 
 type OfTable = 'gone' | 'differs' | 'expired'
-/** What is wrong in a front end, or with the rules of k3s. */
+/** A fault in ufw or firewalld, or in k3s's own rules. */
 type Beside = 'lacking' | 'surplus' | 'unmapped'
 type Fault = OfTable | Beside
 
-/** A person who stops all steps may have taken the rules away on purpose. */
+/** An operator who vetoes all steps may have removed the rules on purpose. */
 const VETO = absolutePath(DROVER.veto)
 
-/** Digests of kept rules: these are looked at every few seconds, and are mostly the same. */
+/** Caches the digests of committed rules, which are checked every few seconds and rarely change. */
 const KNOWN = new WeakMap<Ruleset, Digests>()
 
 const keptDigests = (kept: Ruleset): Digests => {
@@ -48,7 +51,7 @@ const mend = async (host: HostWriter, fault: Fault): Promise<void> => {
 
 const isSame = (a: Digests, b: Digests): boolean => a.rules === b.rules && a.members === b.members
 
-/** Judges what is in force; while something is staged, its own dead-men look after it. */
+/** Compares the active rules with the committed ones. Staged rules are left to their own rollback timers. */
 export const judge = (state: FirewallState, kept: Digests | null): OfTable | null => {
   if (kept !== null && state.active === null && state.staged === null)
     return state.expired ? 'expired' : 'gone'
@@ -58,7 +61,7 @@ export const judge = (state: FirewallState, kept: Digests | null): OfTable | nul
   return isSame(state.active.digests, kept) ? null : 'differs'
 }
 
-/** The rules that firewall.commit kept, which anybody else may flush or change. */
+/** Restores the rules committed by firewall.commit if something else flushes or changes them. */
 export const firewall: Upkeep<'firewall', Seen, Fault> = {
   name: 'the firewall',
   fact: 'firewall',

@@ -8,7 +8,7 @@ import { K3S_TOOLS, TOOL_FOLDERS } from '../host/tools.ts'
 const RESULTS = absolutePath('/var/lib/cni/results')
 const PLUGINS = `${K3S.data}/data/current/bin`
 
-/** The files of pods never change, and are looked at every few seconds. */
+/** Cached because a pod's CNI result file never changes, and is checked every few seconds. */
 const KNOWN = new WeakMap<HostReader, ReadonlyMap<string, PortMapping | null>>()
 
 const readMappings = async (host: HostReader): Promise<readonly PortMapping[]> => {
@@ -28,8 +28,8 @@ const readMappings = async (host: HostReader): Promise<readonly PortMapping[]> =
 }
 
 /**
- * As k3s does: the host's iptables, else its own. Null where that can't say; 1 is its code for a missing
- * chain.
+ * Uses the host's iptables or else the bundled one, as k3s does. Null if the chain can't be read; exit code 1
+ * means that it doesn't exist.
  */
 const readChain = async (host: HostReader, family: 4 | 6): Promise<string | null> => {
   const name = family === 4 ? 'iptables' : 'ip6tables'
@@ -40,8 +40,8 @@ const readChain = async (host: HostReader, family: 4 | 6): Promise<string | null
 }
 
 /**
- * Pods that run, and to which their host ports no longer lead: whoever flushes iptables takes those rules for
- * good.
+ * Finds running pods whose hostPort rules are missing. Nothing else recreates those rules after iptables is
+ * flushed.
  */
 export const readUnmapped = async (host: HostReader): Promise<readonly PortMapping[]> => {
   const [all, unmapped] = [await readMappings(host), [] as PortMapping[]]
@@ -54,7 +54,7 @@ export const readUnmapped = async (host: HostReader): Promise<readonly PortMappi
   return unmapped
 }
 
-/** Has the plugin that made their rules make them again; the pods go on running. */
+/** Runs the portmap CNI plugin again to recreate the pods' hostPort rules, without restarting the pods. */
 export const mapAgain = async (host: HostWriter, pods: readonly PortMapping[]): Promise<void> => {
   const found = { CNI_PATH: PLUGINS, PATH: [...TOOL_FOLDERS, K3S_TOOLS].join(':') }
   for (const { env, stdin } of pods)

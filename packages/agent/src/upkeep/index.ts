@@ -4,17 +4,17 @@ import { type LookedAfter, lookAfter, type UpkeepTools } from './look-after.ts'
 import { route } from './route.ts'
 import { vip } from './vip.ts'
 
-/** Everything that the resident agent keeps as orders left it. */
+/** Everything that the resident agent keeps in the state that orders left it in. */
 const UPKEEP: readonly ((tools: UpkeepTools) => LookedAfter)[] = [
   lookAfter(firewall),
   lookAfter(route),
   lookAfter(vip),
 ]
 
-/** The readers of the facts that tell of what is kept up: to read one is to look after it. */
+/** The readers of the facts covered by drift repair. Reading such a fact also repairs any drift. */
 export type KeptUp = { readonly readers: Partial<FactReaders>; readonly stop: () => void }
 
-/** Begins with the first reading of facts. */
+/** Sets up all drift repairs. Each becomes active when its fact is first read. */
 export const keepUp = (tools: UpkeepTools): KeptUp => {
   const all = UPKEEP.map((begin) => begin(tools))
   return {

@@ -5,7 +5,10 @@ import type { Upkeep } from './upkeep.ts'
 
 type Fault = 'gone' | 'differs'
 
-/** Something that is kept on a host that the test sets; `again` and `onOutput` look when the test says so. */
+/**
+ * A drift watcher on a fake host that the test controls. Scheduled checks and monitor output only happen when
+ * the test triggers them.
+ */
 const keeping = () => {
   const world = {
     fault: null as Fault | null,

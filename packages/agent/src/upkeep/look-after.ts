@@ -3,30 +3,30 @@ import type { HostWriter } from '../host/host.ts'
 import type { ReadTool } from '../host/tools.ts'
 import type { Upkeep } from './upkeep.ts'
 
-/** What looking after something needs. */
+/** Dependencies of a drift watcher. */
 export type UpkeepTools = {
   readonly host: HostWriter
-  /** True while no order waits or is carried out. */
+  /** True while no order is queued or running. */
   readonly isAtRest: () => boolean
-  /** Starts a program that only reads and goes on; gives what stops it. */
+  /** Starts a long-running, read-only program. Returns a function that stops it. */
   readonly follow: (
     tool: ReadTool,
     args: readonly string[],
     on: { readonly onOutput: () => void; readonly onEnd: () => void },
   ) => () => void
   readonly log: (line: string) => void
-  /** Looks again after so many ms and gives what calls that off; by a timer unless given. */
+  /** Schedules another check and returns a function that cancels it. Defaults to a real timer. */
   readonly again?: (look: () => void, ms: number) => () => void
 }
 
-/** Something that is looked after: how its fact is read, and what ends it. */
+/** A running drift watcher: the reader of its fact, and a function that stops it. */
 export type LookedAfter = {
   readonly fact: OwnFactName
   readonly read: () => Promise<ToldFacts[OwnFactName]>
   readonly stop: () => void
 }
 
-/** Between two looks at what may pass, in ms. */
+/** The delay before a possibly transient fault is checked again. */
 const SECOND_LOOK_MS = 1_000
 
 const byTimer = (look: () => void, ms: number): (() => void) => {
@@ -34,7 +34,10 @@ const byTimer = (look: () => void, ms: number): (() => void) => {
   return () => clearTimeout(timer)
 }
 
-/** Looks after something whenever its fact is read, and whenever a program tells of a change. */
+/**
+ * Checks for drift and repairs it whenever the fact is read, and whenever the monitor program reports a
+ * change.
+ */
 export const lookAfter =
   <F extends OwnFactName, Seen, Fault extends string>(upkeep: Upkeep<F, Seen, Fault>) =>
   ({ host, isAtRest, follow, log, again = byTimer }: UpkeepTools): LookedAfter => {
@@ -57,7 +60,7 @@ export const lookAfter =
       } else if (unfollow === null && !stopped && upkeep.follow !== undefined) {
         const { tool, args } = upkeep.follow
         unfollow = follow(tool, args, { onOutput: lookNow, onEnd: () => (unfollow = null) })
-        lookAfterMs(0) // what has changed since this look, it does not tell
+        lookAfterMs(0) // The monitor misses changes made between this check and its start.
       }
     }
     const mayMend = async (fault: Fault): Promise<boolean> => {
@@ -68,7 +71,7 @@ export const lookAfter =
       if (isFirst || stopped || (needsRest && !isAtRest())) return false
       return !(await upkeep.isForbidden(host))
     }
-    /** Resolves with true where something was put right. */
+    /** Resolves with true if something was repaired. */
     const mend = async (seen: Seen): Promise<boolean> => {
       const fault = upkeep.judge(seen)
       if (fault === null) suspected = false
@@ -89,7 +92,7 @@ export const lookAfter =
       })
       return isChanged ? upkeep.look(host) : seen
     }
-    /** One after the other: each look begins with what the one before has left. */
+    /** Checks run one at a time, so that each sees the result of the previous one. */
     const look = (): Promise<Seen> => {
       const next = turn.then(once)
       turn = next.catch(failed)

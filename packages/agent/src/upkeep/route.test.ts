@@ -22,7 +22,7 @@ const kept = async (): Promise<string> => {
 }
 const table = (root: string): string => readFileSync(`${root}/proc/net/route`, 'utf8')
 
-/** Looks after the route once; true where something was put right. */
+/** Runs one drift check of the route. Returns true if something was repaired. */
 const keepRoute = async (host: HostWriter, isAtRest = true): Promise<boolean> => {
   const said: string[] = []
   const follow = () => () => undefined

@@ -11,7 +11,7 @@ import type { Upkeep } from './upkeep.ts'
 
 type Seen = { readonly routes: readonly ProcRoute[]; readonly kept: WantedRoute | null }
 
-/** A unit that was started is waited for that often, so that the fact shows what it did. */
+/** After starting the unit, poll this many times for the route, so that the fact shows the result. */
 const LOOKS = 20
 
 const make = async (host: HostWriter): Promise<void> => {
@@ -27,7 +27,7 @@ const remove = async (host: HostWriter, kept: WantedRoute): Promise<void> => {
   await host.tools.change('ip', ['link', 'delete', 'dev', ROUTE.link])
 }
 
-/** The default route that route.keep made: it is there exactly while the host has none of its own. */
+/** Keeps the default route from route.keep present exactly while the host has none of its own. */
 export const route: Upkeep<'route', Seen, RouteFault> = {
   name: "Drover's default route",
   fact: 'route',

@@ -2,34 +2,40 @@ import type { OwnFactName, ToldFacts } from '@drover/protocol'
 import type { HostReader, HostWriter } from '../host/host.ts'
 import type { ReadTool } from '../host/tools.ts'
 
-/** What a fact is told from: a look, which also puts right, and how often that was since the start. */
+/** The input of a fact reader: a check that also repairs drift, and the number of repairs since startup. */
 export type LookAfter<Seen> = { readonly look: () => Promise<Seen>; readonly repairs: () => number }
 
 /**
- * Something that an order once made to stay, and that the resident agent keeps so. At boot a unit of its own
- * brings it back, without the agent.
+ * Describes persistent host state that an order created and the resident agent maintains. At boot a separate
+ * unit restores it, without the agent.
  */
 export type Upkeep<F extends OwnFactName, Seen, Fault extends string> = {
-  /** What it is, for the log. */
+  /** The name used in the log. */
   readonly name: string
-  /** The fact that tells the coordinator of it: whenever that is read, it is looked after first. */
+  /** The fact that reports this state to the coordinator. Drift is repaired before each read of it. */
   readonly fact: F
   readonly tell: (host: HostReader, after: LookAfter<Seen>) => () => Promise<ToldFacts[F]>
   readonly look: (host: HostReader) => Promise<Seen>
-  /** How what was seen differs from what is kept; null where it does not, or nothing is kept. */
+  /**
+   * Returns how the observed state differs from the desired one. Null if it doesn't, or if there is no
+   * desired state.
+   */
   readonly judge: (seen: Seen) => Fault | null
   readonly mend: (host: HostWriter, fault: Fault, seen: Seen) => Promise<void>
-  /** What the log says of each fault once it has been put right. */
+  /** The line logged for each fault once it has been repaired. */
   readonly said: Readonly<Record<Fault, string>>
-  /** True where a person forbids on this host that it is put right. */
+  /** True if the operator forbids the repair on this host. */
   readonly isForbidden: (host: HostReader) => Promise<boolean>
-  /** True where it is put right while orders are carried out too. */
+  /** True if drift is repaired even while orders are running. */
   readonly besideOrders: boolean
-  /** Faults that are left alone even so while one is: a step makes them on its way. */
+  /** Faults that are still ignored while an order is running, because steps cause them temporarily. */
   readonly onlyAtRest?: readonly Fault[]
-  /** Faults that a step may be about to end: put right only where a second look, soon after, finds them too. */
+  /**
+   * Faults that a step may be about to resolve. They are only repaired if a second check soon afterwards
+   * finds them too.
+   */
   readonly mayPass?: readonly Fault[]
-  /** A program that tells of changes at once; it runs while there is something to keep. */
+  /** A program that reports changes immediately. It runs while there is state to maintain. */
   readonly follow?: {
     readonly tool: ReadTool
     readonly args: readonly string[]

@@ -5,20 +5,20 @@ import { readPodsAddress, readVip, readVipPart } from '../host/read/vip.ts'
 import { readRefusal } from '../runner/gate.ts'
 import type { Upkeep } from './upkeep.ts'
 
-/** `left`: the shared address, where the host has it and nothing runs that would ever take it off. */
+/** `left` is the virtual IP, if the host holds it and nothing is running that would ever release it. */
 type Seen = { readonly told: ToldFacts['vip']; readonly left: string | null }
 
 const isKept = async (host: HostReader): Promise<boolean> =>
   (await readVipPart(host)) !== null ||
-  // A busy host has too many sockets to list.
+  // On a busy host there may be too many sockets to list.
   readOpenPorts(host).then(
     (ports) => ports.has(VIP.metricsPort),
     () => true,
   )
 
 /**
- * The shared address is on one server: a kube-vip that is killed, as by k3s-killall.sh, leaves it behind, and
- * the host would go on answering for it beside the server that has it next.
+ * Removes an orphaned virtual IP. A kube-vip that is killed, for example by k3s-killall.sh, leaves the
+ * address behind, and the host would keep answering for it alongside the next holder.
  */
 export const vip: Upkeep<'vip', Seen, 'left'> = {
   name: 'the shared address',

@@ -2,25 +2,28 @@ import { createSocket, type Socket } from 'node:dgram'
 import { isIPv6 } from 'node:net'
 import type { Dialled } from '@drover/protocol/node'
 
-/** A datagram begins with the key of its probe and a number, and these alone come back: never more than came. */
+/**
+ * A datagram starts with the probe's key and a sequence number. Only those bytes are echoed, so a reply is
+ * never larger than its request.
+ */
 export const ECHO = { key: 36, head: 38 } as const
 
-/** A UDP socket for an address of either family. */
+/** Creates an IPv4 or IPv6 UDP socket to match the address. */
 export const udpSocketFor = (ip: string): Socket => createSocket(isIPv6(ip) ? 'udp6' : 'udp4')
 
-/** What IP and UDP put before the content of a datagram, in bytes. */
+/** The combined size of the IP and UDP headers. */
 const headersOf = (ip: string): number => (isIPv6(ip) ? 48 : 28)
 
 type Outcome = Dialled['outcome']
 
-/** A way to one responder. */
+/** A UDP client for one echo responder. */
 export type Echo = {
-  /** Sends one IP packet of so many bytes; the kernel forbids to split it on the way. */
+  /** Sends one IP packet of the given size, with fragmentation along the path forbidden. */
   readonly ask: (bytes: number, withinMs: number) => Promise<Outcome>
   readonly close: () => void
 }
 
-/** From which address to which port, and with which key. */
+/** The source address, destination and probe key of an echo client. */
 export type EchoWay = {
   readonly key: string
   readonly from: string
@@ -28,13 +31,15 @@ export type EchoWay = {
   readonly port: number
 }
 
-/** A router's word that a packet is too large says nothing of the others that are under way. */
+/** A "packet too large" error from a router says nothing about the other packets in flight. */
 const outcomeOf = ({ code }: NodeJS.ErrnoException): Outcome | null => {
   if (code === 'EMSGSIZE') return null
   return code === 'ECONNREFUSED' ? 'refused' : 'unreachable'
 }
 
-/** Opens a way. Its socket is connected, so that the kernel hands on what ICMP says of the far port. */
+/**
+ * Opens an echo client. The socket is connected so that the kernel delivers ICMP errors for the remote port.
+ */
 export const openEcho = ({ key, from, ip, port }: EchoWay): Echo => {
   const socket = udpSocketFor(ip)
   const waiting = new Map<number, (outcome: Outcome) => void>()
@@ -58,7 +63,7 @@ export const openEcho = ({ key, from, ip, port }: EchoWay): Echo => {
     data.write(key)
     data.writeUInt16BE(number, ECHO.key)
     const ended = Promise.withResolvers<Outcome>()
-    // On a busy host the timer may be due while the answer lies unread: that is read first.
+    // On a busy host the timer may fire while the reply is still unread, so pending I/O runs first.
     const timer = setTimeout(() => setImmediate(ended.resolve, 'timeout'), withinMs)
     waiting.set(number, ended.resolve)
     socket.send(data, fail)

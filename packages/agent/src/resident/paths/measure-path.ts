@@ -10,18 +10,21 @@ type Flow = NonNullable<Path['overlay']>
 
 /** An address of this host, with the MTU of its interface. */
 export type Start = { readonly ip: string; readonly mtu: number }
-/** Where probes leave from; `overlay` is null without an address in the pod network. */
+/** The source addresses of a probe. `overlay` is null if the host has no address in the pod network. */
 export type Starts = { readonly key: string; readonly node: Start; readonly overlay: Start | null }
 
-/** In ms: silence counts after a second try with more time, and the datagrams of a flow lie a little apart. */
+/**
+ * Timeouts of the first and second attempt, and the gap between datagrams. A probe only counts as lost after
+ * the second, longer attempt.
+ */
 const WAIT = { first: 700, second: 1_500, between: 2 } as const
 /**
- * Where both ends of an idle WireGuard tunnel begin at once, as in a probe, their handshakes cross and it
- * opens after 5 s. So long, in ms, a path gets beyond those two tries if nothing at all answers on it.
+ * Extra time for a path on which nothing responds after both attempts. If both ends of an idle WireGuard
+ * tunnel start sending together, as in a probe, their handshakes collide and the tunnel takes 5 s to open.
  */
 const WAKING = 4_000
 const [SMALL, LARGEST, DATAGRAMS] = [100, 65_535, 20]
-/** Nothing listens at the discard port of a pod, and its kernel says so. */
+/** Nothing listens on a pod's discard port, so its kernel replies with "port unreachable". */
 const DISCARD = 9
 
 const twice = async <T>(
@@ -56,7 +59,7 @@ const countLost = async (echo: Echo): Promise<number> => {
   return (await Promise.all(asked)).filter((outcome) => outcome !== 'open').length
 }
 
-/** Each size goes twice, so that a lost packet isn't taken for one that was too large. */
+/** Each size is sent twice, so that a lost packet isn't mistaken for an oversized one. */
 const pathMtuOf = async (echo: Echo, mtu: number): Promise<number> => {
   const passes = async (bytes: number): Promise<boolean> =>
     (await Promise.all([echo.ask(bytes, WAIT.first), echo.ask(bytes, WAIT.first)])).includes('open')
@@ -95,7 +98,7 @@ const underlayOf = async (
   const { key, node } = starts
   const found = await Promise.all(ports.map((port) => dialPort(starts, ip, port)))
   const timed = ports.find((_, at) => found[at]?.connectUs !== null)
-  // The first packet also waits for ARP, and for the dials beside it.
+  // Dial again, because the first packet also waits for ARP and for the concurrent dials.
   const again = timed === undefined ? [] : [await dialTcp(node.ip, { ip, port: timed.port })]
   const times = [...found, ...again].flatMap(({ connectUs }) => connectUs ?? [])
   const echoed = ports.find(({ proto }, at) => proto === 'udp' && found[at]?.outcome === 'open')
@@ -123,7 +126,10 @@ const measureOnce = async (starts: Starts, peer: Peer): Promise<Path> => {
   return { host: peer.host, ...underlay, ...overlay }
 }
 
-/** Ports, round trip, loss and MTU of the way to one host, beside and within the pod network. Never throws. */
+/**
+ * Measures port reachability, round-trip time, loss and MTU to one host, on both the node network and the pod
+ * network. Never throws.
+ */
 export const measurePath = async (starts: Starts, peer: Peer): Promise<Path> => {
   const path = await measureOnce(starts, peer)
   const port = peer.ports.find(({ proto }) => proto === 'tcp')?.port

@@ -3,36 +3,35 @@ import { someAtATime } from '../some-at-a-time.ts'
 import { measurePath, type Start } from './measure-path.ts'
 import { createResponders, type Place, type Responders } from './responders.ts'
 
-/** What probing has to know of its host. */
+/** The host network information that the path prober needs. */
 export type ProbedHost = {
   /** Each address with its interface. */
   readonly addresses: () => Promise<readonly (Start & { readonly iface: string })[]>
   readonly hasTunnel: () => Promise<boolean>
-  /** True where k3s has been started here: its ports are its own, also between two starts. */
+  /** True if k3s has ever been started here. Its ports are then reserved for it, even between restarts. */
   readonly hasK3s: () => Promise<boolean>
   readonly openTcpPorts: () => Promise<ReadonlySet<number>>
-  /** The addresses of the pods that are ready here. */
+  /** The addresses of this host's ready pods. */
   readonly podAddresses: () => Promise<readonly string[]>
-  /** By address, the smaller MTU that a router on the way there has told the kernel. */
+  /** Path MTUs that the kernel has learned from routers, by destination address. */
   readonly learnedMtus: () => Promise<ReadonlyMap<string, number>>
 }
 
-/** Both ends of a probe. */
+/** Sends network path probes, and responds to those of other hosts. */
 export type PathProber = {
-  /** `isAtRest`: no order is open, which might start k3s. */
+  /** `isIdle` is true if no order is open. An open order might start k3s. */
   readonly listen: (
     asked: ForAgent<'paths.listen'>,
     isAtRest: boolean,
   ) => Promise<FromAgent<'paths.listening'>>
   readonly probe: (asked: ForAgent<'paths.probe'>) => Promise<FromAgent<'paths.probed'>>
-  /** Gives back the ports that it answers on. */
+  /** Releases the ports it listens on. */
   readonly close: () => void
 }
 
-/** Paths that are probed at once. */
 const AT_ONCE = 16
 
-/** Flannel's tunnel has an address in the pod network, and so has the bridge once there is a pod. */
+/** Flannel's tunnel interface has an address in the pod network, and so does the bridge once a pod exists. */
 const overlayAddress = async (
   host: ProbedHost,
   isInPods: (ip: string) => boolean,
@@ -84,7 +83,7 @@ const probe = async (
   const found = await someAtATime(to, AT_ONCE, async (peer) =>
     performance.now() < until ? [{ ip: peer.ip, path: await measurePath({ key, node, overlay }, peer) }] : [],
   )
-  // Once a router has named its MTU the kernel splits what is larger, which then seems to pass.
+  // Once a router has reported its MTU, the kernel fragments larger packets, which then appear to pass.
   const learned = await host.learnedMtus()
   const paths = found.flat().map(({ ip, path }) => {
     const { underlay } = path
@@ -96,7 +95,7 @@ const probe = async (
   return { re: id, paths }
 }
 
-/** Opens nothing until it is asked to listen. */
+/** Creates a path prober. It opens no ports until it is asked to listen. */
 export const createPathProber = (host: ProbedHost): PathProber => {
   const responders = createResponders()
   return {

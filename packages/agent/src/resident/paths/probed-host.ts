@@ -24,7 +24,7 @@ const readAddresses = (host: HostReader): ReturnType<ProbedHost['addresses']> =>
     }),
   )
 
-/** A real host, as probing sees it. */
+/** Reads the path prober's network information from a real host. */
 export const probedHost = (host: HostReader): ProbedHost => ({
   addresses: () => readAddresses(host),
   hasTunnel: async () =>

@@ -2,18 +2,20 @@ import { once } from 'node:events'
 import { createServer } from 'node:net'
 import { ECHO, udpSocketFor } from './echo.ts'
 
-/** Where something is to answer; port 0: any that is free. */
+/** An address to listen on. Port 0 means any free port. */
 export type Place = { readonly proto: 'tcp' | 'udp'; readonly ip: string; readonly port: number }
 
-/** Sockets that answer probes for a short while; several probes at once share them. */
+/** Short-lived sockets that respond to probes. Concurrent probes share them. */
 export type Responders = {
-  /** Lets datagrams with a key be answered for so many ms more. With the last key all sockets go. */
+  /**
+   * Responds to datagrams with this key for the next `forMs`. All sockets close when the last key expires.
+   */
   readonly admit: (key: string, forMs: number) => void
-  /** Answers at a place from now on; gives the port, or null where somebody else has it. */
+  /** Starts listening on an endpoint. Returns the port, or null if it is already in use. */
   readonly open: (place: Place) => Promise<number | null>
-  /** The port at which it has answered all the time since a key was first admitted; null: none. */
+  /** Returns the port that has been open continuously since the key was first admitted, or null. */
   readonly portFor: (key: string, place: Place) => Promise<number | null>
-  /** Gives all ports back. */
+  /** Closes all sockets. */
   readonly close: () => void
 }
 
@@ -41,7 +43,7 @@ const openUdp = ({ ip, port }: Place, isKey: (key: string) => boolean): Open => 
 
 const nameOf = ({ proto, ip, port }: Place): string => `${proto} ${ip} ${String(port)}`
 
-/** Nothing is open at first. */
+/** Creates the responders with no sockets open. */
 export const createResponders = (): Responders => {
   const keys = new Map<string, NodeJS.Timeout>()
   const sockets = new Map<string, Open>()

@@ -11,7 +11,7 @@ const otherClaim = (claim: Claim, { cluster, incarnation }: Wanted): string | nu
   return `this host is on incarnation ${String(claim.incarnation)}, but the order is for ${String(incarnation)}`
 }
 
-/** The host's claim, or for people why it does not stand for an order. */
+/** Returns the host's claim if it matches the order's cluster and incarnation, otherwise an error message. */
 export const heldClaim = async (host: HostReader, wanted: Wanted): Promise<Claim | string> => {
   const claim = await readClaim(host)
   if (claim === null || claim === 'damaged') return `claim.json is ${claim ?? 'missing'}`
@@ -19,8 +19,8 @@ export const heldClaim = async (host: HostReader, wanted: Wanted): Promise<Claim
 }
 
 /**
- * The host's claim where it is of the wanted incarnation or an earlier one, or for people why it does not
- * stand for an order that begins an incarnation.
+ * For orders that begin an incarnation: returns the host's claim if it is for that incarnation or an earlier
+ * one, otherwise an error message.
  */
 export const earlierClaim = async (
   host: HostReader,

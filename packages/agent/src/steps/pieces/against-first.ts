@@ -9,8 +9,8 @@ const TLS = below(K3S_SERVER, 'tls')
 const DATASTORES = [DATASTORE.sqlite, DATASTORE.member]
 
 /**
- * True where the drop-in names a server: k3s joins that one where it has no data, and makes no cluster of its
- * own.
+ * True if the config drop-in names a server. Without local data, k3s then joins that server instead of
+ * creating a cluster.
  */
 export const namesServer = async (host: HostReader): Promise<boolean> =>
   yamlTopKeys((await host.files.text(AT.dropIn)) ?? '').includes('server')
@@ -18,21 +18,20 @@ export const namesServer = async (host: HostReader): Promise<boolean> =>
 const hasData = async (host: HostReader): Promise<boolean> =>
   (await Promise.all(DATASTORES.map((path) => host.files.has(path)))).includes(true)
 
-/** True where k3s has run on this host, or has left data of the cluster. */
+/** True if k3s has run on this host or left cluster data on it. */
 export const hasRun = async (host: HostReader): Promise<boolean> =>
   (await host.files.has(AT.wasActive)) || (await hasData(host))
 
 /**
- * k3s older than spring 2026 makes new CAs where it finds none beside its etcd, although the datastore has
- * them: then no other member and no agent trusts it any more.
+ * k3s releases before spring 2026 generate new CAs if they find none next to their etcd data, although the
+ * datastore has them. No other server or agent trusts the host after that.
  */
 const lacksCas = async (host: HostReader): Promise<boolean> =>
   (await host.files.has(DATASTORE.member)) && !(await host.files.has(TLS))
 
 /**
- * What forbids the start of a seed. One that never ran makes the cluster; one that did goes on with its data,
- * or joins the server that its settings name by then, and where it has neither it would make a second, empty
- * cluster.
+ * Checks that the first server may start. If it has never run, it creates the cluster. Otherwise it needs its
+ * data or a server to join, or it would create a second, empty cluster.
  */
 export const againstFirst = async (host: HostReader, joins: boolean): Promise<Blocked | null> => {
   if (!(await hasRun(host)))

@@ -10,7 +10,7 @@ const MB = 1_048_576
 
 type Seen = { readonly full: readonly string[]; readonly usedMb?: number; readonly dropIn?: string }
 
-/** Whether a server may be restarted whose etcd has a file of 2,048 MB. */
+/** Whether a restart is refused for a server whose etcd file is 2,048 MB. */
 const isRefused = async ({ full, usedMb = 2040, dropIn }: Seen): Promise<boolean> => {
   const root = await fresh('etcd.promote')
   if (dropIn !== undefined) writeFileSync(`${root}/etc/rancher/k3s/config.yaml.d/50-drover.yaml`, dropIn)

@@ -3,16 +3,17 @@ import { MIB } from '../../core/space.ts'
 import type { HostReader } from '../../host/host.ts'
 import { AT } from '../../host/read/k3s-marks.ts'
 
-/** As it starts, k3s makes etcd's file smaller where it has at least this much free inside, in bytes. */
+/** At startup, k3s defragments etcd's file if it has at least this much free space inside. */
 const WORTHWHILE = 100 * MIB
 
-/** How large the next start lets etcd's data become, in bytes; 0: no larger than now. */
+/** The etcd quota that the next start will use, in bytes. 0 means that it isn't raised. */
 const nextQuota = async (host: HostReader): Promise<number> =>
   Number(/\bquota-backend-bytes=(\d+)/.exec((await host.files.text(AT.dropIn)) ?? '')?.[1] ?? 0)
 
 /**
- * A server has to write as it starts, or it ends again. While etcd is full that only works where its own
- * member alone is, and gets room by the restart: others stay full until they are restarted too.
+ * Blocks a restart while etcd is full, because a server exits if it can't write at startup. The exception is
+ * when only this member is full and the restart gives it space; other members would stay full until they are
+ * restarted too.
  */
 export const againstFull = async (host: HostReader): Promise<Blocked | null> => {
   const status = await host.etcd.status()

@@ -2,7 +2,9 @@ import { expect, it } from 'vitest'
 import type { EtcdReader } from '../../host/etcd.ts'
 import { againstQuorum } from './against-quorum.ts'
 
-/** Members by what they are; the first one is asked. */
+/**
+ * Runs the check on the first of a space-separated list of member states, and returns its refusal message.
+ */
 const said = async (members: string, leader: string | null = '0'): Promise<string | null> => {
   const listed = members
     .split(' ')

@@ -2,17 +2,17 @@ import { quorumOf } from '@drover/protocol'
 import type { HostReader } from '../../host/host.ts'
 import { type Blocked, blocked } from '../step.ts'
 
-/** With fewer voters every restart costs the quorum, and the plan has said so. */
+/** With fewer voters, every restart loses quorum, and the plan has already warned about that. */
 const FEWEST = 3
 
 /**
- * A server isn't restarted while writes hang on its vote. The coordinator has judged that too, but an order
- * may lie on a host over a power cut, and another server may have failed since.
+ * Blocks the restart of a server whose vote etcd needs for quorum. The coordinator checks this too, but an
+ * order can wait on a host through a power cut, and another server may have failed since.
  */
 export const againstQuorum = async ({ etcd }: Pick<HostReader, 'etcd'>): Promise<Blocked | null> => {
   const [status, members] = await Promise.all([etcd.status(), etcd.members()])
   const voters = (members ?? []).filter(({ learner }) => !learner)
-  // Without a leader nothing is written anyway, and the restart may be the cure.
+  // Without a leader there are no writes anyway, and the restart may fix that.
   if (status === null || status.leader === null || voters.length < FEWEST) return null
   const others = voters.filter(({ id }) => id !== status.id)
   const heard = await Promise.all(others.map(({ peer }) => etcd.hears(peer)))

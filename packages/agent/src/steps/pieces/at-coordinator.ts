@@ -2,7 +2,7 @@ import { DroverError, type ErrorCode, type Snapshot } from '@drover/protocol'
 import type { UploadTarget } from '../../host/net.ts'
 import type { AgentSettings } from '../../core/agent-settings.ts'
 
-/** Which copy is meant, and what is known of the coordinator. */
+/** Identifies a backup, and holds the coordinator's addresses and the access ticket. */
 export type CopyPlace = {
   readonly snapshot: Pick<Snapshot, 'cluster' | 'name'>
   readonly settings: AgentSettings
@@ -10,8 +10,9 @@ export type CopyPlace = {
 }
 
 /**
- * Asks one address of the coordinator after another about a copy, until one answers; what it answers is
- * final. Throws copy.unreached where none did; `unanswered` is the code by which `ask` says so.
+ * Sends a request about a backup to each coordinator address in turn. The first response is final. Throws
+ * copy.unreached if none responds; `unreachableCode` is the error code with which `request` signals no
+ * response.
  */
 export const atCoordinator = async <T>(
   { snapshot, settings, ticket = '' }: CopyPlace,

@@ -6,19 +6,18 @@ import type { UnitState } from '../../host/units.ts'
 import { unitIsUp } from '../../host/read/unit-is-up.ts'
 import type { StepContext } from '../step.ts'
 
-/** Where to look, from which restart count and which place in the log on. */
+/** The role to wait for, and the restart count and log cursor from before the start. */
 export type Awaited = { readonly role: Role; readonly cursor: string; readonly restarts: number }
 
 /**
- * The log of k3s from a place on; `look` reads what is new and throws where it shows that waiting does not
- * help.
+ * The k3s log from a cursor onwards. `poll` reads new lines and throws if they show that waiting won't help.
  */
 export type StartLog = {
   readonly lines: readonly string[]
   readonly look: (unit: UnitState) => Promise<void>
 }
 
-/** Nothing is read yet; the last 400 lines are kept. */
+/** Creates a log reader that keeps the last 400 lines. Nothing is read until it is polled. */
 export const openStartLog = (host: HostReader, name: string, from: string): StartLog => {
   const lines: string[] = []
   let cursor = from
@@ -35,7 +34,9 @@ export const openStartLog = (host: HostReader, name: string, from: string): Star
   }
 }
 
-/** In ms, between two looks at the unit; each second time its log is read too. Each look starts a program. */
+/**
+ * The interval between polls of the unit. Every second poll also reads its log. Each poll spawns a process.
+ */
 const POLL = 500
 
 const failure = (fault: StartFault, lines: readonly string[], restarts: number): DroverError =>
@@ -56,8 +57,8 @@ const told = (unit: UnitState, restarts: number, lines: readonly string[]): stri
 }
 
 /**
- * Stays until k3s is up. Throws a code of k3s.* as soon as its log shows that waiting does not help; says
- * meanwhile what is waited for.
+ * Waits until k3s is up, reporting progress. Throws a k3s.* error as soon as the log shows that waiting won't
+ * help.
  */
 export const awaitActive = async (
   host: HostReader,

@@ -13,8 +13,8 @@ const UNIT = unitOf('server')
 const POLL = 300
 
 /**
- * A unit that was asked to start can look as before for a moment: it has ended only where it has another
- * invocation since.
+ * A unit can still look stopped just after a start request. It has only exited if its invocation id changed
+ * too.
  */
 const hasEnded = (unit: UnitState, before: string): boolean => isStopped(unit) && unit.invocation !== before
 
@@ -27,15 +27,15 @@ const ended = (unit: UnitState, lines: readonly string[]): DroverError =>
     },
   )
 
-/** How far k3s is, for people: it logs each object that it moves. */
+/** Derives a progress message from the log, in which k3s mentions each object that it migrates. */
 const told = (lines: readonly string[]): string => {
   const moved = lines.filter((line) => line.includes('Migrating etcd key')).length
   return moved > 0 ? 'k3s is moving the objects to etcd' : withProgress('k3s is starting on etcd', lines)
 }
 
 /**
- * Stays until k3s is up and has moved its objects. Throws k3s.to-etcd or another code of k3s.* in k3s's own
- * words as soon as it has ended, since systemd was told not to start it again.
+ * Waits until k3s is up and has migrated its objects to etcd. Throws a k3s.* error with k3s's log message as
+ * soon as it exits, because systemd won't restart it.
  */
 export const awaitMigrated = async (host: HostReader, context: StepContext<'k3s.to-etcd'>): Promise<void> => {
   const { cursor, before } = (await readStarted(host)) ?? { cursor: '', before: '' }

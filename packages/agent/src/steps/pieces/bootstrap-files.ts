@@ -2,14 +2,13 @@ import type { HostWriter } from '../../host/host.ts'
 import { type AbsolutePath, below } from '../../host/path.ts'
 import { DATASTORE, K3S_SERVER } from '../../host/read/datastore.ts'
 
-/** The certificate authorities of a cluster, by their files below `server/tls`, without the ending. */
+/** The cluster's certificate authorities, as paths under `server/tls` without the extension. */
 export const CAS = ['client-ca', 'server-ca', 'request-header-ca', 'etcd/peer-ca', 'etcd/server-ca'] as const
 
 /**
- * What k3s copies from its datastore to a server's disk, and the certificate of port 6443, which it copies
- * the other way. It refuses to start where one of them is newer than the datastore's, and writes those that
- * are missing. Whatever else lies in these folders may be somebody's only copy, such as the key of a root
- * CA.
+ * The files that k3s copies from its datastore to a server's disk, plus the certificate of port 6443, which
+ * it copies the other way. k3s recreates missing ones, and refuses to start if one is newer than the
+ * datastore's. Other files in these directories may be the user's only copy, such as a root CA key.
  */
 const FILES = [
   ...CAS.flatMap((ca) => [`tls/${ca}.crt`, `tls/${ca}.key`]),
@@ -23,15 +22,15 @@ const FILES = [
 
 const keptIn = (aside: AbsolutePath): AbsolutePath => below(aside, 'bootstrap')
 
-/** Not a rename: the data may lie on a disk of their own. */
+/** Copies instead of renaming, because the data may be on another disk. */
 const copy = async (host: HostWriter, from: AbsolutePath, to: AbsolutePath): Promise<void> => {
   const [stat, text] = await Promise.all([host.files.stat(from), host.files.text(from)])
   if (stat !== null && text !== null) await host.files.write(to, text, stat.mode)
 }
 
 /**
- * Has the bootstrap files go with the data that they are copies of, so that k3s takes those of the data that
- * come. k3s has to be stopped. Where no data were set aside there is nothing to go back to.
+ * Moves the bootstrap files into the rollback copy of their datastore, so that k3s uses those of the new
+ * data. k3s must be stopped. If there is no rollback copy, the files are just removed.
  */
 export const setBootstrapAside = async (host: HostWriter, aside: AbsolutePath): Promise<void> => {
   const isKept = await host.files.has(aside)
@@ -44,8 +43,8 @@ export const setBootstrapAside = async (host: HostWriter, aside: AbsolutePath): 
 }
 
 /**
- * Puts data that were set aside in their place again, their bootstrap files first: older releases of k3s make
- * new CAs where an etcd has none beside it.
+ * Moves a datastore's rollback copy back into place. The bootstrap files go first, because older k3s releases
+ * generate new CAs if etcd data has none next to it.
  */
 export const takeDataBack = async (host: HostWriter, aside: AbsolutePath): Promise<void> => {
   for (const file of FILES) await copy(host, below(keptIn(aside), ...file), below(K3S_SERVER, ...file))

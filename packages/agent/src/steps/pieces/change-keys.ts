@@ -6,7 +6,9 @@ import type { LoopbackAnswer } from '../../host/loopback.ts'
 import type { StepContext } from '../step.ts'
 import { ownToken } from './token-list.ts'
 
-/** How k3s's three changes are asked for, and what it says where each is done, or the next one. */
+/**
+ * The three stages of k3s's key rotation: the value to request, and the reported stages that mean it is done.
+ */
 const CHANGES = [
   { stage: 'prepare', done: ['prepare', 'rotate'] },
   { stage: 'rotate', done: ['rotate'] },
@@ -22,8 +24,8 @@ const told = (answer: LoopbackAnswer | null): string =>
   answer === null ? 'no answer' : `${String(answer.status)} ${answer.body}`
 
 /**
- * Has k3s make one change of its encryption keys. It refuses as long as a server has not taken the last one,
- * and encrypts on while nobody waits: what it says it is at counts.
+ * Runs one stage of k3s's secrets encryption key rotation. k3s refuses until all servers have picked up the
+ * previous stage, and re-encrypts in the background, so progress is taken from the stage it reports.
  */
 export const changeKeys = async (
   host: HostWriter,

@@ -2,7 +2,10 @@ import type { HostReader } from '../../host/host.ts'
 import { heldClaim, type Wanted } from './against-claim.ts'
 import { blocked, type Check } from '../step.ts'
 
-/** Whether there is a Node of this name to do something with, by the API server of this host. */
+/**
+ * The check phase shared by Node steps: verifies the claim, then asks this host's API server whether the Node
+ * exists.
+ */
 export const checkNode = async (
   host: HostReader,
   params: Wanted & { readonly node: string },

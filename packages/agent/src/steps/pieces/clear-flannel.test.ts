@@ -26,8 +26,8 @@ const ROUTES_6 = [
 const OF_HOST_GW = ['-4 route delete 10.42.2.0/24 dev eth0', '-6 route delete fd42:0:0:2::/64 dev eth0']
 
 /**
- * What is taken away on a host whose k3s has started flannel with a backend, at a time before or after its
- * own start.
+ * Returns the `ip` commands run on a host whose flannel config, written before or after k3s's start, has this
+ * backend.
  */
 const cleared = async (type: string, flannelAt: number): Promise<readonly string[]> => {
   const root = mkdtempSync(join(folder, 'host-'))

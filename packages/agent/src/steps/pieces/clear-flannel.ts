@@ -8,7 +8,10 @@ import { removePodRoutes } from './pod-routes.ts'
 
 const SETTINGS = absolutePath(`${K3S.data}/agent/etc/flannel/net-conf.json`)
 
-/** The backend that k3s has just started flannel with; null where it has not, as with another network. */
+/**
+ * The backend that flannel has used since k3s's last start. Null if flannel hasn't started, for example with
+ * another CNI.
+ */
 const backendNow = async (host: HostReader): Promise<string | null> => {
   const [settings, started] = await Promise.all([host.files.stat(SETTINGS), host.files.stat(AT.started)])
   if (settings === null || started === null || settings.modifiedMs < started.modifiedMs) return null
@@ -16,8 +19,8 @@ const backendNow = async (host: HostReader): Promise<string | null> => {
 }
 
 /**
- * True where k3s is about to start flannel with another backend: a server's settings name it, an agent takes
- * it over from its servers.
+ * True if k3s is about to start flannel with a different backend. A server's own settings name the backend,
+ * and an agent gets it from its servers.
  */
 export const mayChangeFlannel = async (
   host: HostReader,
@@ -29,12 +32,13 @@ export const mayChangeFlannel = async (
   return before !== backendNamed((await host.files.text(AT.dropIn)) ?? '')
 }
 
-/** So many looks, half a second apart: flannel starts after the kubelet, and not at all with another network. */
+/** Polls are 500 ms apart. flannel starts after the kubelet, and never with another CNI. */
 const MOST_LOOKS = 120
 
 /**
- * Takes away what flannel's earlier backend left: its routes are narrower than those of the new one, so that
- * pods of other hosts would stay out of reach until the next boot. `isAwaited`: it is about to change.
+ * Removes the links and routes of flannel's previous backend. Its routes are more specific than the new ones,
+ * so pods on other hosts would stay unreachable until the next boot. With `isChangeExpected`, first waits for
+ * flannel to start.
  */
 export const clearFlannel = async (host: HostWriter, isAwaited: boolean): Promise<void> => {
   let backend = await backendNow(host)

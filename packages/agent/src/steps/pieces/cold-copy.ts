@@ -4,12 +4,15 @@ import type { HostReader, HostWriter } from '../../host/host.ts'
 import { DATASTORE, K3S_SERVER } from '../../host/read/datastore.ts'
 import { type AbsolutePath, absolutePath, below } from '../../host/path.ts'
 
-/** What k3s itself could make anew from the datastore and the token, and what a person would look for. */
+/**
+ * Files backed up along with the database. k3s could recreate them from the datastore and the token, but an
+ * operator would expect to find them.
+ */
 const BESIDE = ['token', 'tls', 'cred'] as const
 
 const stagingOf = (copy: AbsolutePath): AbsolutePath => absolutePath(`${copy}.copying`)
 
-/** The datastore in a copy: one file that stands alone. */
+/** The path of the self-contained SQLite file in a backup. */
 export const copiedDatabase = (copy: AbsolutePath): AbsolutePath => below(copy, 'db', 'state.db')
 
 const isSame = async (host: HostReader, from: AbsolutePath, to: AbsolutePath): Promise<boolean> => {
@@ -18,8 +21,8 @@ const isSame = async (host: HostReader, from: AbsolutePath, to: AbsolutePath): P
 }
 
 /**
- * A folder with all files and folders below it, or one file; modes are kept, what is neither is left out, and
- * what is the same already is not written.
+ * Copies a file or a directory tree, keeping modes. Skips other file types, and files that are already
+ * identical.
  */
 const copyTree = async (host: HostWriter, from: AbsolutePath, to: AbsolutePath): Promise<void> => {
   const stat = await host.files.stat(from)
@@ -33,16 +36,16 @@ const copyTree = async (host: HostWriter, from: AbsolutePath, to: AbsolutePath):
     await copyTree(host, below(from, name), below(to, name))
 }
 
-/** True where the copy is there and whole: it has its name only then. */
+/** True if the backup is complete. It only gets its final name then. */
 export const isCopied = (host: HostReader, copy: AbsolutePath): Promise<boolean> => host.files.has(copy)
 
-/** True where a copy was begun, and whether it ended. */
+/** True if a backup was started, whether or not it finished. */
 export const isCopyBegun = async (host: HostReader, copy: AbsolutePath): Promise<boolean> =>
   (await isCopied(host, copy)) || (await host.files.has(stagingOf(copy)))
 
 /**
- * Begins a copy with token, certificates and credentials, which k3s writes at its start alone, so that it
- * need not be stopped for them; an older copy goes first.
+ * Starts a backup with the token, certificates and credentials, replacing any older backup. k3s only writes
+ * these at startup, so it can keep running.
  */
 export const beginCopy = async (host: HostWriter, copy: AbsolutePath): Promise<void> => {
   const staging = stagingOf(copy)
@@ -52,7 +55,7 @@ export const beginCopy = async (host: HostWriter, copy: AbsolutePath): Promise<v
   for (const name of BESIDE) await copyTree(host, below(K3S_SERVER, name), below(staging, name))
 }
 
-/** Ends a copy with the datastore of a k3s that has been stopped, checked by SQLite. */
+/** Completes a backup with the datastore, which SQLite checks for integrity. k3s must be stopped. */
 export const endCopy = async (host: HostWriter, copy: AbsolutePath): Promise<void> => {
   const staging = stagingOf(copy)
   await host.sqlite.copy({ from: DATASTORE.sqlite, to: copiedDatabase(staging), count: COUNT_OBJECTS })
@@ -60,9 +63,8 @@ export const endCopy = async (host: HostWriter, copy: AbsolutePath): Promise<voi
 }
 
 /**
- * Puts the copy in the place of the datastore, then takes what etcd has off the disk: as long as that is
- * there the disk holds neither the one nor the other whole, and it is begun again. The copy stays; k3s has
- * been stopped.
+ * Restores the SQLite datastore from the backup, which is kept. k3s must be stopped. The etcd data is removed
+ * last, so that an interrupted restore is detected and repeated.
  */
 export const goBackToCopy = async (host: HostWriter, copy: AbsolutePath): Promise<void> => {
   if (!(await isCopied(host, copy)))
@@ -74,7 +76,9 @@ export const goBackToCopy = async (host: HostWriter, copy: AbsolutePath): Promis
   await host.files.removeTree(DATASTORE.etcd)
 }
 
-/** Removes a copy, whole or not; one that is half removed has not the name of a whole one. */
+/**
+ * Removes a backup, complete or not. It is renamed first, so that a half-removed one never looks complete.
+ */
 export const dropCopy = async (host: HostWriter, copy: AbsolutePath): Promise<void> => {
   await host.files.removeTree(stagingOf(copy))
   if (!(await isCopied(host, copy))) return

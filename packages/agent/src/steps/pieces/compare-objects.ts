@@ -9,15 +9,15 @@ import {
 } from '../../core/k3s/object-counts.ts'
 import type { HostReader } from '../../host/host.ts'
 
-/** What was compared: how many objects of how many resources. */
+/** The number of objects and resource types that were compared. */
 export type Compared = { readonly objects: number; readonly resources: number }
 
 const NOW = 0
 
 /**
- * The revision of etcd at which the last object had come over: k3s moves them one by one and is nobody's
- * server meanwhile, so what is there then is what came over, whatever controllers have done since. null where
- * etcd has forgotten it.
+ * The etcd revision at which the last object was migrated, or null if etcd no longer has it. k3s serves no
+ * requests while it migrates, so that revision holds exactly the migrated objects, whatever controllers did
+ * later.
  */
 const readMovedAt = async (host: HostReader, keys: readonly string[]): Promise<number | null> => {
   const last = [keys.toSorted().at(-1), keys.at(-1)].filter((key) => key !== undefined)
@@ -38,10 +38,9 @@ const askCount = async (host: HostReader, resource: string, revision: number): P
 }
 
 /**
- * Compares of each resource how many objects there were with how many came over to etcd; throws k3s.objects
- * where some did not. What has a time to live of its own (events, masterleases) is not compared: it ends
- * meanwhile. Where etcd no longer knows what it held right after the move, what controllers take away is not
- * compared either.
+ * Compares per-resource object counts in SQLite and etcd, and throws k3s.objects if some are missing. Objects
+ * with a TTL (events, masterleases) are skipped because they expire. If etcd no longer has the revision of
+ * the migration, resources that controllers delete are skipped too.
  */
 export const compareObjects = async (host: HostReader, keys: readonly string[]): Promise<Compared> => {
   const moved = keys.filter(stays)

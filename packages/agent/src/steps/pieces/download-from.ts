@@ -5,20 +5,20 @@ import type { HostWriter } from '../../host/host.ts'
 import type { AbsolutePath } from '../../host/path.ts'
 import { nowAndThen } from './now-and-then.ts'
 
-/** One file that is wanted: by hash, with the name that it has for people and the most bytes that it may have. */
+/** A file to download: its hash, its display name and its max size. */
 export type Wanted = { readonly sha256: string; readonly releaseName: string; readonly maxBytes: number }
 
-/** Where a file may be had; `pin` as for a download. */
+/** A URL to download from, with an optional certificate pin. */
 export type Source = { readonly url: string; readonly pin: string | null }
 
-/** The coordinator at each of its addresses: it gives files by their hash. */
+/** One download source per coordinator address. The coordinator serves files by hash. */
 export const coordinatorSources = (settings: AgentSettings, sha256: string): readonly Source[] =>
   settings.coordinators.map((url) => ({
     url: `${url.replace(/\/+$/, '')}/artifacts/sha256/${sha256}`,
     pin: settings.pin,
   }))
 
-/** Says that a file isn't the one that was wanted. */
+/** Creates the error for a file with the wrong hash. */
 export const hashMismatch = (where: string, wanted: Wanted, got: string): DroverError =>
   new DroverError('binary.hash', `${wanted.releaseName} from ${where} has the wrong SHA-256`, {
     evidence: `wanted ${wanted.sha256}\ngot    ${got}`,
@@ -32,7 +32,9 @@ const unreachable = (failures: readonly DroverError[]): DroverError =>
     failures.map((failure) => failure.message).join('; ') || 'there is no known address of the coordinator',
   )
 
-/** Brings a file from the first source that has it, hash checked; resolves with its size in bytes. */
+/**
+ * Downloads a file from the first source that has it, and verifies its hash. Resolves with its size in bytes.
+ */
 export const downloadFrom = async (
   host: HostWriter,
   sources: readonly Source[],

@@ -37,7 +37,7 @@ type Longhorn = {
   readonly state: { replicas: object[] | null; node: unknown; verbs: string[]; onPause: () => void }
 }
 
-/** A server whose API has Longhorn's objects, and lists one replica on each page. */
+/** A server whose API serves Longhorn objects, with one replica per page. */
 const withLonghorn = async (replicas: object[] | null): Promise<Longhorn> => {
   const root = await fresh('node.drain')
   const state: Longhorn['state'] = { replicas, node: OPEN, verbs: [], onPause: () => undefined }
@@ -66,7 +66,9 @@ const withLonghorn = async (replicas: object[] | null): Promise<Longhorn> => {
   }
 }
 
-/** A drain of a host that leaves, unless `more` says that it returns; each reading of the clock takes 100 s. */
+/**
+ * The context for draining a departing host, unless `more` sets `returns`. Each clock read advances 100 s.
+ */
 const contextOf = (more: object = {}): StepContext<'node.drain'> => {
   let now = 0
   const order = orderOf('node.drain') as StepContext<'node.drain'>['order']

@@ -44,7 +44,10 @@ const stopPatch = (allowScheduling: boolean): object => ({
   spec: { allowScheduling, evictionRequested: false },
 })
 
-/** Asks Longhorn to move all replicas off a node. Returns why it refused; it does while it syncs its disks. */
+/**
+ * Asks Longhorn to move all replicas off a node. Returns the reason for a refusal, or an empty string.
+ * Longhorn refuses while it syncs its disks.
+ */
 const requestEviction = async (host: HostWriter, target: Target): Promise<string> => {
   const now = await readNode(host, target)
   if (now === null) return `can't read Longhorn's node ${target.node}`
@@ -68,7 +71,7 @@ export const readLastReplicas = async (host: HostWriter, node: string): Promise<
   return lists === null ? null : lastReplicasOn(longhornVolumes(lists), node)
 }
 
-/** Takes back Drover's request for an eviction, unless Longhorn is still moving a last replica. */
+/** Cancels Drover's eviction request, unless Longhorn is still moving a volume's last replica. */
 export const endEviction = async (host: HostWriter, node: string): Promise<void> => {
   const lists = await readLonghorn(host.kube)
   if (lists === null || lists.replicas.length === 0) return
@@ -79,7 +82,7 @@ export const endEviction = async (host: HostWriter, node: string): Promise<void>
     await host.kube.kubectl(patchArgs(target, stopPatch(before === 'true')), TIMEOUT_MS)
 }
 
-/** Why the Node can't be drained yet, and what else the error says when time is up. */
+/** Why the Node can't be drained yet, and a hint for the timeout error. */
 type Obstacle = { readonly reason: string; readonly hint: string }
 
 const tryEviction = async (host: HostWriter, node: string): Promise<Obstacle | null> => {
@@ -110,9 +113,9 @@ const tryEviction = async (host: HostWriter, node: string): Promise<Obstacle | n
 }
 
 /**
- * Has Longhorn move its replicas off a Node that leaves, and waits until every volume has a healthy one
- * elsewhere. It doesn't wait for the others: a volume with a replica on each host has no place for a new
- * one.
+ * Asks Longhorn to move its replicas off a departing Node, and waits until every volume has a healthy replica
+ * elsewhere. It doesn't wait for all replicas to move, because a volume with one on each host has nowhere to
+ * put another.
  */
 export const evictReplicas = async (
   host: HostWriter,

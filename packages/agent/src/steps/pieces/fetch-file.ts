@@ -7,8 +7,8 @@ import { coordinatorSources, downloadFrom, hashMismatch, type Source, type Wante
 const IMPORT = absolutePath(DROVER.importFolder)
 
 /**
- * The coordinator's cache comes first also for a release: it is near, and the hash is the same; upstream
- * where it has no such file.
+ * The coordinator's cache is tried first even for a release, because it is closer and the hash is the same.
+ * Upstream is the fallback.
  */
 const sourcesOf = (
   { params, settings }: StepContext<'binary.install'>,
@@ -23,8 +23,8 @@ const imported = async (host: HostWriter, wanted: Wanted, to: AbsolutePath): Pro
   for (const name of (await host.files.list(IMPORT)) ?? []) {
     const path = below(IMPORT, name)
     if ((await host.files.sha256(path)) !== wanted.sha256) continue
-    // Whoever may write to the person's file must not be able to change what root runs: a copy, and the hash
-    // of that.
+    // Copy the file and hash the copy, so that a user who can write to the original can't change what root
+    // runs.
     await host.files.copy(path, to)
     const got = await host.files.sha256(to)
     if (got !== wanted.sha256) throw hashMismatch(IMPORT, wanted, got ?? 'nothing')
@@ -33,7 +33,10 @@ const imported = async (host: HostWriter, wanted: Wanted, to: AbsolutePath): Pro
   throw new DroverError('binary.origin', `there is no file in ${IMPORT} with the SHA-256 ${wanted.sha256}`)
 }
 
-/** Brings a wanted file to a new path, from the order's origin, hash checked; resolves with its size in bytes. */
+/**
+ * Fetches a file from the order's origin to a new path, and verifies its hash. Resolves with its size in
+ * bytes.
+ */
 export const fetchFile = (
   host: HostWriter,
   context: StepContext<'binary.install'>,

@@ -5,14 +5,14 @@ import type { AbsolutePath } from '../../host/path.ts'
 import { AsideSchema, putBack, setAside } from './set-aside.ts'
 import { FIREWALL_AT } from '../../host/firewall/at.ts'
 
-/** Notes of what was kept for the next boot: the files, and how the unit stood. */
+/** The firewall's boot configuration before a step: its files and the state of its unit. */
 export const BootNotesSchema = z.strictObject({
   files: AsideSchema,
   enabled: z.boolean(),
   active: z.boolean(),
 })
 
-/** Notes what is kept for the next boot, with copies in the folder. */
+/** Records the firewall's boot configuration, with rollback copies of its files in `folder`. */
 export const noteBoot = async (
   host: HostWriter,
   folder: AbsolutePath,
@@ -22,13 +22,13 @@ export const noteBoot = async (
   return { files, enabled: unit.enabled, active: unit.active === 'active' }
 }
 
-/** True where the kept rules come back at boot, and with every restart of nftables.service. */
+/** True if the committed rules are restored at boot and on every restart of nftables.service. */
 export const isBootSet = async (host: HostReader): Promise<boolean> => {
   const unit = await host.units.state(FIREWALL.unit)
   return unit.enabled && unit.active === 'active' && !unit.stale
 }
 
-/** Puts files, unit and rules back as they were noted. */
+/** Restores the firewall's files, unit and rules to the recorded state. */
 export const restoreBoot = async (host: HostWriter, notes: unknown): Promise<void> => {
   const was = BootNotesSchema.parse(notes)
   const unit = await host.units.state(FIREWALL.unit)

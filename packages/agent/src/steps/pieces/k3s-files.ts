@@ -4,19 +4,19 @@ import { isBelow, K3S_FOLDERS, type Whereabouts } from '../../core/k3s/remains.t
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { type AbsolutePath, absolutePath, below } from '../../host/path.ts'
 
-/** What k3s wrote into its folders, and what of other people's stays there: links, mounts, files beside. */
+/** The files that k3s wrote in its directories, and the user's links, mounts and files, which must stay. */
 export type Found = { readonly gone: readonly AbsolutePath[]; readonly stays: readonly string[] }
 
 type Look = {
   readonly host: HostReader
   readonly mounts: readonly string[]
-  /** Places that are links. */
+  /** The k3s directories that are symlinks. */
   readonly links: readonly string[]
   readonly gone: AbsolutePath[]
   readonly stays: string[]
 }
 
-/** The folders of k3s that people can have put elsewhere, as this host has them. */
+/** The k3s directories on this host that a user may have moved elsewhere. */
 const placesOf = async (host: HostReader): Promise<readonly AbsolutePath[]> => {
   const server = absolutePath(`${K3S.data}/server`)
   const aside = ((await host.files.list(server)) ?? []).filter((name) => name.startsWith('db.'))
@@ -30,7 +30,7 @@ const linkedPlaces = async (host: HostReader): Promise<readonly AbsolutePath[]> 
   return places.filter((_, index) => stats[index]?.kind === 'link')
 }
 
-/** Where the folders of k3s really are. */
+/** Resolves the real paths of relocated k3s directories. */
 export const readWhereabouts = async (host: HostReader): Promise<Whereabouts> => {
   const places = await placesOf(host)
   const reals = await Promise.all(places.map((path) => host.files.realPath(path)))
@@ -40,7 +40,7 @@ export const readWhereabouts = async (host: HostReader): Promise<Whereabouts> =>
   })
 }
 
-/** Names each folder of k3s that leads to one of the system's or to somebody's home; empty where none does. */
+/** Returns a message for each k3s directory that is a symlink to a system or home directory. */
 export const misledPlaces = async (host: HostReader): Promise<readonly string[]> => {
   const passwd = (await host.files.text(absolutePath('/etc/passwd'))) ?? ''
   const links = await linkedPlaces(host)
@@ -53,7 +53,7 @@ export const misledPlaces = async (host: HostReader): Promise<readonly string[]>
   })
 }
 
-/** Takes from a folder what k3s wrote there, by name; all others stay. */
+/** Selects only the entries that k3s is known to write in this directory. All others stay. */
 const lookByName = async (look: Look, folder: AbsolutePath): Promise<void> => {
   const isWritten = writtenIn(folder) ?? (() => false)
   for (const name of (await look.host.files.list(folder)) ?? []) {
@@ -64,7 +64,7 @@ const lookByName = async (look: Look, folder: AbsolutePath): Promise<void> => {
 }
 
 const lookAtLink = async (look: Look, path: AbsolutePath): Promise<void> => {
-  // Its own links, such as data/current, are none of the places.
+  // k3s's own symlinks, such as data/current, aren't relocated directories.
   if (look.links.includes(path)) await lookByName(look, path)
   if (path in PLACES) look.stays.push(path)
   else look.gone.push(path)
@@ -98,7 +98,7 @@ const isPeoples = async ({ host, mounts }: Look, path: AbsolutePath): Promise<bo
   )
 }
 
-/** `isShared`: it is behind a link, where other people's files may be. */
+/** `isShared` means that the path is behind a symlink, where unrelated files may be. */
 const lookAt = async (look: Look, path: AbsolutePath, isShared: boolean): Promise<void> => {
   const stat = await look.host.files.stat(path)
   if (stat === null) return
@@ -108,7 +108,7 @@ const lookAt = async (look: Look, path: AbsolutePath, isShared: boolean): Promis
   else look.gone.push(path)
 }
 
-/** Looks through folders of k3s; by default all of them. Changes nothing. */
+/** Scans k3s directories, by default all of them, without changing anything. */
 export const findWritten = async (
   host: HostReader,
   folders: readonly string[] = K3S_FOLDERS,
@@ -124,10 +124,13 @@ export const findWritten = async (
   return look
 }
 
-/** How deep folders are that stand empty once what was in them is gone. */
+/** Removing files can leave their parents empty, so the scan repeats up to this depth. */
 const ROUNDS = 8
 
-/** Removes what k3s wrote into its folders and says what it was; mounts, links and files of others stay. */
+/**
+ * Removes the files that k3s wrote in its directories and returns their paths. Mounts, symlinks and the
+ * user's files stay.
+ */
 export const removeWritten = async (
   host: HostWriter,
   folders: readonly string[] = K3S_FOLDERS,

@@ -18,14 +18,13 @@ import { findPodRoutes } from './pod-routes.ts'
 import { packetRules } from './packet-rules.ts'
 import { SYSCTL_TRACES } from './put-back-sysctls.ts'
 
-/** The units that Drover writes for k3s and what it stands on; a shared address goes to another server first. */
+/** The units that Drover writes for k3s, in stop order. The virtual IP moves to another server first. */
 export const OWN_UNITS = [VIP.unit, unitOf('server'), unitOf('agent'), ROUTE.unit] as const
 
-/** Names of network links of this host. */
 export const linkNames = async (host: HostReader): Promise<readonly string[]> =>
   (await host.files.list(absolutePath('/sys/class/net'))) ?? []
 
-/** Mount points that k3s made, and pids of what it started, wherever its folders are. */
+/** Returns the mount points and processes that k3s created, even if its directories were relocated. */
 export const ownProcessesAndMounts = async (
   host: HostReader,
   where?: Whereabouts,
@@ -56,10 +55,7 @@ const units = async (host: HostReader): Promise<readonly string[]> => {
   return left
 }
 
-/**
- * Everything of k3s that is on the host now, each named as a person would look for it; empty where nothing
- * is.
- */
+/** Lists everything that remains of k3s on the host, in terms that an operator can look up. */
 export const leftovers = async (host: HostReader): Promise<readonly string[]> => {
   const links = (await linkNames(host)).filter((name) => K3S_LINKS.some((one) => one === name))
   const { pids, points } = await ownProcessesAndMounts(host)

@@ -5,7 +5,7 @@ import { unitIsOurs } from '../../core/k3s/unit.ts'
 import type { HostReader, HostWriter } from '../../host/host.ts'
 import { type AbsolutePath, absolutePath, below } from '../../host/path.ts'
 
-/** Where the files of a k3s that was taken over are kept as they were. */
+/** The directory that keeps the original files of an adopted k3s. */
 const KEPT = absolutePath(K3S.beforeDrover)
 const DROP_INS = absolutePath(K3S.dropIns)
 const OURS: readonly string[] = [K3S.dropIn, K3S.adopted]
@@ -19,10 +19,7 @@ const configFiles = async (host: HostReader): Promise<readonly AbsolutePath[]> =
 
 const envOf = (role: Role): AbsolutePath => absolutePath(`${unitFileOf(role)}.env`)
 
-/**
- * The files that k3s takes its settings from and that aren't Drover's: its unit, environment and config
- * files.
- */
+/** Lists the k3s settings files that Drover didn't write: the unit, the environment file and config files. */
 export const sourcesOf = async (host: HostReader, role: Role): Promise<readonly AbsolutePath[]> => {
   const unit = absolutePath(unitFileOf(role))
   const text = await host.files.text(unit)
@@ -35,10 +32,13 @@ export const sourcesOf = async (host: HostReader, role: Role): Promise<readonly 
   return all.filter((_, index) => there[index] === true)
 }
 
-/** The place where one of them is kept. */
+/** The path at which an original settings file is kept. */
 export const keptAt = (path: AbsolutePath): AbsolutePath => below(KEPT, path.slice(path.lastIndexOf('/') + 1))
 
-/** Keeps them as they are, for people; tokens may be in them, so that only root reads them. */
+/**
+ * Keeps unchanged copies of the original settings files for the operator. They are root-only because they may
+ * contain tokens.
+ */
 export const keepSources = async (host: HostWriter, role: Role): Promise<void> => {
   const text = (await host.files.text(envOf(role))) ?? ''
   const isCleared = withoutSettings(text) === text
@@ -49,7 +49,7 @@ export const keepSources = async (host: HostWriter, role: Role): Promise<void> =
   }
 }
 
-/** Takes the settings out of them: config files go, and of the environment only what isn't k3s's own stays. */
+/** Removes the original config files, and strips k3s's own settings from the environment file. */
 export const clearSources = async (host: HostWriter, role: Role): Promise<void> => {
   for (const path of await configFiles(host)) await host.files.remove(path)
   const text = await host.files.text(envOf(role))

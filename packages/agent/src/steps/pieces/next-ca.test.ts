@@ -22,7 +22,7 @@ const next = async (ca: Ca): Promise<Ca> => {
   return made
 }
 
-/** Whether a client that trusts one bundle takes a server whose certificate the other CA has signed. */
+/** Whether a client that trusts one bundle accepts a server certificate signed by the other CA. */
 const isTrusted = async (trusted: Ca, { certificates, keys }: Ca): Promise<boolean> => {
   const [own = ''] = certificates.split(PEM)
   const key = await newKey()

@@ -8,12 +8,12 @@ import {
   X509Certificate,
 } from 'node:crypto'
 
-/** A CA as k3s keeps it: its certificate with those that it is trusted by, and its key with those of them. */
+/** A CA as k3s stores it: its certificate followed by its chain, and its key followed by the chain's keys. */
 export type Ca = { readonly certificates: string; readonly keys: string }
 
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as const
 const DAY_MS = 86_400_000
-/** As long as the CAs that k3s makes. */
+/** The same validity as the CAs that k3s generates. */
 const YEARS = 10
 
 const certificatesIn = (text: string): readonly string[] =>
@@ -24,8 +24,8 @@ const keysIn = (text: string): readonly string[] =>
 type Root = { readonly pem: string; readonly key: KeyObject }
 
 /**
- * The certificate that the CA's trust ends at, and its key; null where this host doesn't have that key: then
- * somebody else has signed the CA.
+ * Returns the CA's root certificate and its key. Null if this host lacks that key, which means that the CA
+ * was signed externally.
  */
 const rootOf = ({ certificates, keys }: Ca): Root | null => {
   const all = keysIn(keys)
@@ -53,13 +53,15 @@ const asWebKey = async (key: KeyObject): Promise<Key> => {
 
 const newKey = (): Promise<Key> => asWebKey(generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey)
 
-/** Who signs; `id`: how its certificate names its key, if that is not ours. */
+/**
+ * A certificate issuer. `id` is the subject key identifier of its certificate, if Drover didn't generate the
+ * key.
+ */
 type Signer = { readonly name: string; readonly key: Key; readonly id?: string | undefined }
-/** A certificate to be made. */
 type Signing = { readonly subject: string; readonly key: Key; readonly by: Signer }
 
 const sign = async ({ subject, key, by }: Signing, now: number): Promise<string> => {
-  // The library wants the reflection polyfill to be there before it is loaded.
+  // The library needs the reflection polyfill to be loaded first.
   await import('reflect-metadata')
   const x509 = await import('@peculiar/x509')
   const uses = x509.KeyUsageFlags.digitalSignature | x509.KeyUsageFlags.keyEncipherment
@@ -87,7 +89,10 @@ const sign = async ({ subject, key, by }: Signing, now: number): Promise<string>
   return `${made.toString('pem').trim()}\n`
 }
 
-/** OpenSSL looks for a signer by its key's name too, which others make in ways of their own. */
+/**
+ * OpenSSL also matches issuers by key identifier, which other tools compute differently, so the existing one
+ * is reused.
+ */
 const signerOf = async ({ pem, key }: Root): Promise<Signer> => {
   await import('reflect-metadata')
   const { SubjectKeyIdentifierExtension, X509Certificate: Parsed } = await import('@peculiar/x509')
@@ -97,9 +102,9 @@ const signerOf = async ({ pem, key }: Root): Promise<Signer> => {
 }
 
 /**
- * A new CA under a new root of its own, which the old root has signed too: whoever trusts either of them
- * trusts certificates of both, so that hosts change over one after the other. Null where the old root's key
- * isn't here.
+ * Creates a new CA under a new root that is cross-signed by the old root. Clients that trust either root
+ * accept certificates from both, so hosts can switch one at a time. Returns null if the old root's key isn't
+ * available.
  */
 export const nextCa = async (old: Ca, name: string, now: number): Promise<Ca | null> => {
   const before = rootOf(old)
@@ -111,7 +116,8 @@ export const nextCa = async (old: Ca, name: string, now: number): Promise<Ca | n
   return {
     certificates: [
       await sign({ subject: `CN=${name}-ca@${String(at)}`, key: ca, by: top }, now),
-      // first the one by which whoever knows the old root alone gets there: not all look for another way
+      // The cross-signed certificate comes first, for clients that know only the old root. Not all of them
+      // try alternative chains.
       await sign({ subject: top.name, key: root, by: oldTop }, now),
       await sign({ subject: top.name, key: root, by: top }, now),
       before.pem,

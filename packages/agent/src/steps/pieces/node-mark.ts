@@ -18,7 +18,7 @@ export const markNode = async (host: HostWriter, node: string): Promise<void> =>
   )
 }
 
-/** Has a Node accept pods again, and removes that label where it has it; it goes last. */
+/** Uncordons a Node and then removes Drover's drain label, if it has one. */
 export const openNode = async (host: HostWriter, node: string): Promise<void> => {
   await kubectl(host, ['uncordon', node], `Node ${node} is still cordoned`)
   if ((await host.kube.node(node))?.isMarked === false) return

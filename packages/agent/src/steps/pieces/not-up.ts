@@ -4,12 +4,11 @@ import { readEtcd } from '../../facts/readers/etcd.ts'
 import type { HostReader } from '../../host/host.ts'
 import { unitIsUp } from '../../host/read/unit-is-up.ts'
 
-/** What is to be up: a role, and of a server its datastore. */
+/** The role to check and, for a server, its datastore. */
 export type Wanted = { readonly role: Role; readonly datastore: 'sqlite' | 'etcd' }
 
 /**
- * What keeps k3s from being up, for people; null where it is up. On etcd a server is up once its member
- * votes.
+ * Returns why k3s isn't ready, or null if it is. A server on etcd is only ready once its member is a voter.
  */
 export const notUp = async (host: HostReader, { role, datastore }: Wanted): Promise<string | null> => {
   const unit = await host.units.state(unitOf(role))

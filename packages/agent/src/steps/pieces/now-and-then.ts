@@ -1,8 +1,8 @@
 import { MIB } from '../../core/space.ts'
 
 /**
- * Tells of a long copy at its end, where that is known, and after each 8 MiB before: nobody wants to hear of
- * every piece.
+ * Throttles the progress reports of a long transfer to one per 8 MiB, plus one at the end if the total is
+ * known.
  */
 export const nowAndThen = (
   tell: (bytes: number, total: number | null) => void,

@@ -3,13 +3,13 @@ import type { HostReader, HostWriter } from '../../host/host.ts'
 import { absolutePath } from '../../host/path.ts'
 
 const UNIT = unitOf('server')
-/** Below /run: a boot takes it away, and by then the unit is not enabled. */
+/** The drop-in is under /run, so a reboot removes it. The unit is disabled by then. */
 const NO_RESTART = absolutePath('/run/systemd/system/k3s.service.d/90-drover-once.conf')
 
-/** True while systemd was told to start k3s only when it is asked to. */
+/** True while systemd only starts k3s on request. */
 export const isHeldDown = (host: HostReader): Promise<boolean> => host.files.has(NO_RESTART)
 
-/** From here on k3s starts only when it is asked to: neither at a boot, nor again where it ends. */
+/** Stops systemd from starting k3s automatically, whether at boot or after it exits. */
 export const holdDown = async (host: HostWriter): Promise<void> => {
   await host.files.write(
     NO_RESTART,
@@ -20,7 +20,7 @@ export const holdDown = async (host: HostWriter): Promise<void> => {
   if ((await host.units.state(UNIT)).enabled) await host.units.disable(UNIT)
 }
 
-/** systemd starts k3s again where it ends, and at a boot where `enabled` says so. */
+/** Lets systemd restart k3s after it exits again, and start it at boot if `enabled` is set. */
 export const letGo = async (host: HostWriter, enabled: boolean): Promise<void> => {
   await host.files.remove(NO_RESTART)
   await host.units.reload()

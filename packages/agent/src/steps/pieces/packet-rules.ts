@@ -13,13 +13,16 @@ import { absolutePath } from '../../host/path.ts'
 type FrontEnd = (typeof FRONT_ENDS)[number]
 type Own = '' | 'k3s/'
 
-/** Whose program there is: the host's, else the one that k3s brings; null where there is neither. */
+/** Picks the host's own tool, or else the one bundled with k3s. Null if there is neither. */
 const whose = async (host: HostReader, name: `${FrontEnd}-save` | 'nft'): Promise<Own | null> => {
   if (await host.tools.has(name)) return ''
   return (await host.tools.has(`k3s/${name}`)) ? 'k3s/' : null
 }
 
-/** The older interface of the kernel is only asked where it is in use: asking would load its modules. */
+/**
+ * The legacy iptables interface is only queried if it is in use, because a query would load its kernel
+ * modules.
+ */
 const isInUse = async (host: HostReader, front: FrontEnd): Promise<boolean> => {
   if (!front.endsWith('-legacy')) return true
   const names = absolutePath(`/proc/net/${front.startsWith('ip6') ? 'ip6' : 'ip'}_tables_names`)
@@ -28,7 +31,7 @@ const isInUse = async (host: HostReader, front: FrontEnd): Promise<boolean> => {
 
 type Saved = { readonly front: FrontEnd; readonly own: Own; readonly text: string }
 
-/** What each front end has to say that holds rules of k3s. */
+/** Returns the saved rules of each iptables front end that has k3s rules. */
 const savedRules = async (
   host: HostReader,
   fronts: readonly FrontEnd[] = FRONT_ENDS,
@@ -50,7 +53,7 @@ const nftTables = async (host: HostReader): Promise<readonly string[]> => {
   return NFT_TABLES.filter((table) => stdout.split('\n').includes(`table ${table}`))
 }
 
-/** Packet rules of k3s, as far as any program here can see them. */
+/** Lists k3s's packet filter rules, as far as the available tools can see them. */
 export const packetRules = async (host: HostReader): Promise<readonly string[]> => [
   ...(await savedRules(host)).map(({ front }) => `k3s rules in ${front}`),
   ...(await nftTables(host)).map((table) => `nftables table ${table}`),
@@ -59,7 +62,7 @@ export const packetRules = async (host: HostReader): Promise<readonly string[]> 
 const dropTable = async (host: HostWriter, own: Own, table: string): Promise<void> =>
   void (await host.tools.change(`${own}nft`, ['delete', 'table', ...table.split(' ')]))
 
-/** iptables makes the kernel's tables on demand, in nftables: those that it made for k3s alone go too. */
+/** iptables creates nftables tables on demand. Those that only k3s used are removed too. */
 const dropIdle = async (host: HostWriter, tables: readonly string[]): Promise<void> => {
   const own = await whose(host, 'nft')
   if (own === null) return
@@ -85,8 +88,8 @@ const dropOwnTables = async (host: HostWriter): Promise<void> => {
 }
 
 /**
- * Removes the packet rules of k3s and says which. Its own programs go with its data, so this comes before and
- * proves at once that nothing is left.
+ * Removes k3s's packet filter rules and returns what was removed. Its bundled tools are deleted with its
+ * data, so this runs before that and verifies the removal immediately.
  */
 export const removePacketRules = async (host: HostWriter): Promise<readonly string[]> => {
   const removed = await packetRules(host)

@@ -3,7 +3,9 @@ import { wholeToken } from '../../core/k3s/token.ts'
 import type { HostWriter } from '../../host/host.ts'
 import { tokenFiles } from '../../host/read/tokens.ts'
 
-/** Has the token files of a role name a CA, or none; what they open stays the same, and nothing restarts. */
+/**
+ * Sets or removes the CA hash in a role's token files. The credentials stay the same, and nothing restarts.
+ */
 export const pinTokens = async (host: HostWriter, role: Role, ca: string | null): Promise<void> => {
   for (const { path, user } of tokenFiles(role)) {
     const text = await host.files.text(path)

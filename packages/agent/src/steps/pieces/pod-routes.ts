@@ -8,12 +8,12 @@ import { readRoutes } from '../../host/read/routes.ts'
 const SUBNET = absolutePath('/run/flannel/subnet.env')
 const TABLE_6 = absolutePath('/proc/net/ipv6_route')
 
-/** Links whose routes go with them. */
+/** Routes on these links disappear along with the link. */
 const isOfK3s = ({ iface }: ProcRoute6): boolean => /^(?:cni|flannel|lo$)/.test(iface)
 
 /**
- * Routes to the pods of single hosts through these hosts' own addresses, which flannel makes with host-gw
- * alone and never takes away.
+ * Finds the routes to other hosts' pod subnets via their node addresses. flannel only creates them with
+ * host-gw, and never removes them.
  */
 export const findPodRoutes = async (host: HostReader): Promise<readonly ProcRoute6[]> => {
   const pods = podNetworksIn((await host.files.text(SUBNET)) ?? '')
@@ -23,7 +23,7 @@ export const findPodRoutes = async (host: HostReader): Promise<readonly ProcRout
   return [...four, ...six].filter((route) => !isOfK3s(route) && isPartOf(pods, route.to))
 }
 
-/** Takes them away; gives them as people look for them. */
+/** Removes flannel's host-gw routes and returns a description of each. */
 export const removePodRoutes = async (host: HostWriter): Promise<readonly string[]> => {
   const found = await findPodRoutes(host)
   for (const { to, iface } of found)

@@ -7,8 +7,8 @@ import { absolutePath } from '../../host/path.ts'
 import type { StepContext } from '../step.ts'
 
 /**
- * The file that gives the host's proxies to k3s's containerd; none where there are and were no proxies, or
- * where somebody else has written it.
+ * Returns the environment file that passes the host's proxies to k3s's containerd. Returns none if there
+ * never were proxies, or if Drover didn't write the existing file.
  */
 export const proxyEnv = async (
   host: HostReader,

@@ -4,12 +4,12 @@ import { absolutePath } from '../../host/path.ts'
 import { readSysctls } from '../../host/read/sysctls.ts'
 import { setSysctls } from './set-sysctls.ts'
 
-/** The file and the mark of sysctl.set. */
+/** The files that sysctl.set writes: the sysctl config and the record of original values. */
 export const SYSCTL_TRACES = [DROVER.sysctlFile, DROVER.sysctlBefore] as const
 
 /**
- * Gives the kernel back what it had before sysctl.set, then removes file and mark; says what was done. Safe
- * to repeat.
+ * Restores the sysctl values from before sysctl.set and removes that step's files. Returns what was changed.
+ * Idempotent.
  */
 export const putBackSysctls = async (host: HostWriter): Promise<readonly string[]> => {
   const changed = await setSysctls(host, sysctlsToPutBack(await readSysctls(host)))

@@ -14,13 +14,16 @@ import { stopServer } from './stop-server.ts'
 
 type Context = StepContext<'k3s.restore'>
 
-/** The unit in which k3s makes a cluster of one member out of a snapshot; it outlives the agent. */
+/**
+ * The unit that runs `k3s server --cluster-reset` to create a one-member cluster from a snapshot. It outlives
+ * the agent.
+ */
 export const resetUnit = ({ params }: Context): string => `drover-k3s-reset-${String(params.incarnation)}`
 
-/** Long enough for some GB; k3s itself knows no limit. */
+/** Long enough for a few GB. k3s has no limit of its own. */
 const LIMIT_S = 1500
 
-/** How the run stands: a unit that has ended well stays `exited` until it is stopped. */
+/** The status of the cluster reset. A unit that succeeded stays `exited` until it is stopped. */
 type Reset = 'none' | 'running' | 'done' | 'failed'
 
 const readReset = async (host: HostReader, context: Context): Promise<Reset> => {
@@ -30,7 +33,7 @@ const readReset = async (host: HostReader, context: Context): Promise<Reset> => 
   return active === 'active' && sub === 'exited' ? 'done' : 'running'
 }
 
-/** The unit keeps nothing behind: what it has done lies in the data. */
+/** Removes the cluster reset unit from systemd. Its result is in the datastore. */
 export const endReset = async (host: HostWriter, context: Context): Promise<void> => {
   const reset = await readReset(host, context)
   if (reset === 'none') return
@@ -38,13 +41,13 @@ export const endReset = async (host: HostWriter, context: Context): Promise<void
   else await host.units.resetFailed(resetUnit(context))
 }
 
-/** True while the unit is still known to systemd. */
+/** True while systemd still knows the cluster reset unit. */
 export const hasReset = async (host: HostReader, context: Context): Promise<boolean> =>
   (await readReset(host, context)) !== 'none'
 
 /**
- * k3s refuses a reset while its settings name a server to join: on the command line an empty one comes after
- * them. `binary`: the one that will go on with the data.
+ * k3s refuses a reset if its settings name a server to join, so an empty `--server=` overrides them. `binary`
+ * is the k3s that will run on the restored data.
  */
 const command = (binary: string, { params }: Context): readonly string[] => [
   binary,
@@ -65,8 +68,8 @@ const PROPERTIES = [
 const OWN_TOKEN = below(K3S_SERVER, 'token')
 
 /**
- * On a host that was no server yet k3s refuses to restore without this file, although its settings name
- * another one with the token, which it takes; it writes this one anew whenever it starts.
+ * On a host that wasn't a server before, k3s refuses to restore without this file, although it takes the
+ * token from the file named in its settings. k3s rewrites this one at every start.
  */
 const giveToken = async (host: HostWriter): Promise<void> => {
   if (await host.files.has(OWN_TOKEN)) return
@@ -83,7 +86,9 @@ const launch = async (host: HostWriter, context: Context): Promise<void> => {
   })
 }
 
-/** Where the data before are aside whatever else is there was made by a run that was cut. */
+/**
+ * If the rollback copy already exists, any current data comes from an interrupted reset and can be deleted.
+ */
 const clear = async (host: HostWriter, context: Context): Promise<void> => {
   const aside = dataAside(context.params.incarnation)
   await endReset(host, context)
@@ -119,8 +124,8 @@ const awaitEnd = async (host: HostReader, context: Context): Promise<void> => {
 }
 
 /**
- * Has k3s itself make a cluster of one member out of the snapshot, in the place of the data; those before are
- * set aside whole. A run that outlived its step is waited for, one that was cut begins anew.
+ * Replaces the datastore with a one-member cluster that k3s creates from the snapshot, and keeps the old data
+ * as a rollback copy. Waits for a reset that outlived its step, and restarts an interrupted one.
  */
 export const putEtcdBack = async (host: HostWriter, context: Context): Promise<void> => {
   const reset = await readReset(host, context)

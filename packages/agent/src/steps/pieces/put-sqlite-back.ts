@@ -10,21 +10,21 @@ import { stopServer } from './stop-server.ts'
 
 type Context = StepContext<'k3s.restore'>
 
-/** Where the copy waits until k3s has been stopped. */
+/** The directory in which the snapshot is staged until k3s has stopped. */
 export const stagingOf = ({ params }: Context): AbsolutePath =>
   below(K3S_SERVER, `db.restoring-${String(params.incarnation)}`)
 
-/** True while k3s has not written to what was put in its place. */
+/** True if k3s hasn't written to the restored database yet. */
 export const isUntouched = async (host: HostReader): Promise<boolean> =>
   !(await host.files.has(DATASTORE.sqliteWal))
 
-/** True where the snapshot lies in its place, untouched by k3s, and the state before is aside. */
+/** True if the snapshot is in place, untouched by k3s, and the old data has been moved away. */
 const isPlaced = async (host: HostReader, { params }: Context): Promise<boolean> =>
   (await host.files.has(dataAside(params.incarnation))) &&
   (await isUntouched(host)) &&
   (await host.files.sha256(DATASTORE.sqlite)) === params.sha256
 
-/** The copy is made before k3s is stopped, so that a full disk costs nobody anything. */
+/** The snapshot is copied before k3s is stopped, so that a full disk causes no downtime. */
 const place = async (host: HostWriter, context: Context): Promise<void> => {
   const { params } = context
   const [staging, aside] = [stagingOf(context), dataAside(params.incarnation)]
@@ -41,7 +41,10 @@ const place = async (host: HostWriter, context: Context): Promise<void> => {
   await host.files.rename(staging, DATASTORE.folder)
 }
 
-/** Puts the snapshot in the place of `state.db`, alone; the state before is set aside whole. */
+/**
+ * Replaces the datastore directory with one that holds only the snapshot as `state.db`, and keeps the old one
+ * as a rollback copy.
+ */
 export const putSqliteBack = async (host: HostWriter, context: Context): Promise<void> => {
   if (await isPlaced(host, context)) await stopServer(host)
   else await place(host, context)

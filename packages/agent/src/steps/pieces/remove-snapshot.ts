@@ -2,8 +2,8 @@ import type { HostWriter } from '../../host/host.ts'
 import { metaFile, snapshotBytes, snapshotFolder } from '../../host/read/snapshots.ts'
 
 /**
- * Removes a snapshot and gives the bytes of its file. What says that it is whole goes first: what a crash
- * leaves is no snapshot.
+ * Removes a snapshot and returns the size of its file. meta.json goes first, so that a crash can't leave
+ * something that looks complete.
  */
 export const removeSnapshot = async (host: HostWriter, name: string): Promise<number> => {
   const bytes = await snapshotBytes(host, name)

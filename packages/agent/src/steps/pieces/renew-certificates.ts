@@ -4,23 +4,20 @@ import { AT, readStarted } from '../../host/read/k3s-marks.ts'
 import { runK3s } from './run-k3s.ts'
 
 /**
- * An agent that was a server before has a folder by which k3s takes it for one still. One flag for each
- * service: k3s doesn't take a list apart.
+ * Services are listed explicitly, because k3s mistakes an agent that used to be a server for a server. Each
+ * needs its own flag, as k3s doesn't split lists.
  */
 const OF_AGENT = ['kubelet', 'kube-proxy', 'k3s-controller'].flatMap((service) => ['--service', service])
 
-/**
- * True where k3s has certificates from before the revision that it is to run with; one that never ran has
- * none.
- */
+/** True if k3s's certificates predate the requested revision. False if k3s has never run. */
 export const hasOldCertificates = async (host: HostReader, wanted = 0): Promise<boolean> => {
   const started = await readStarted(host)
   return started !== null && (started.certificates ?? 0) < wanted && (await host.files.has(AT.wasActive))
 }
 
 /**
- * Stops k3s and has it set its certificates and their keys aside: it makes new ones at its next start. CAs
- * stay. Done twice, it is done once more, with the same end.
+ * Stops k3s and runs `k3s certificate rotate`, so that it issues new certificates and keys at its next start.
+ * The CAs stay. Safe to repeat.
  */
 export const renewCertificates = async (
   host: HostWriter,

@@ -7,10 +7,13 @@ import { nextCa } from './next-ca.ts'
 import { runK3s } from './run-k3s.ts'
 
 const PRESENT = absolutePath(`${K3S.data}/server/tls`)
-/** In k3s's data, so that it goes with that; it has the keys of the new CAs until they are everybody's. */
+/**
+ * Holds the new CAs' keys until the datastore has them. It is inside k3s's data directory, so that it is
+ * removed with it.
+ */
 const NEXT = absolutePath(`${K3S.data}/server/drover-next-ca`)
 
-/** Signs the tokens of pods. Written last: with it the new CAs are whole. */
+/** The key that signs service account tokens. It is written last, so it marks the staged CAs as complete. */
 const SERVICE_KEY = 'service.key'
 
 const readPresent = async (host: HostWriter, file: string): Promise<string> => {
@@ -19,7 +22,7 @@ const readPresent = async (host: HostWriter, file: string): Promise<string> => {
   return text
 }
 
-/** Makes the new CAs for a try; those of a try that was cut short are used again, since k3s may have them. */
+/** Generates the new CAs. Those from an interrupted attempt are reused, because k3s may already have them. */
 const makeNext = async (host: HostWriter, folder: ReturnType<typeof below>): Promise<void> => {
   const tls = below(folder, 'tls')
   if (await host.files.has(below(tls, SERVICE_KEY))) return
@@ -43,8 +46,8 @@ const makeNext = async (host: HostWriter, folder: ReturnType<typeof below>): Pro
 }
 
 /**
- * Has a running k3s keep new CAs in its datastore, from where each server takes them at its next start. `to`:
- * which ones, since the cluster began. Done twice, it is done once more with the same ones.
+ * Makes a running k3s store new CAs in its datastore, from which each server loads them at its next start.
+ * `to` is the CA generation, counted from the cluster's creation. Repeating it submits the same CAs.
  */
 export const rotateCa = async (host: HostWriter, to: number): Promise<void> => {
   const folder = below(NEXT, String(to))
@@ -56,5 +59,8 @@ export const rotateCa = async (host: HostWriter, to: number): Promise<void> => {
   })
 }
 
-/** The keys lie in one place alone once the datastore has them and a mark says so. */
+/**
+ * Removes the staged CA keys once the datastore has them and the rotation is recorded, so that only one copy
+ * remains.
+ */
 export const forgetNextCa = (host: HostWriter): Promise<void> => host.files.removeTree(NEXT)

@@ -6,20 +6,23 @@ import { isStopped } from '../../host/units.ts'
 const LIMIT_S = 100
 const MOST_LOOKS = 240
 
-/** A command of k3s, the unit that it runs as, and what it is an error of where it fails. */
+/** A k3s command, the unit to run it in, and the error to throw if it fails. */
 export type K3sRun = {
   readonly unit: string
   readonly args: readonly string[]
   readonly fails: { readonly code: ErrorCode; readonly message: string }
 }
 
-/** A run of an attempt before this one may still be at it. */
+/** The command of an earlier attempt may still be running. */
 const awaitEarlier = async (host: HostWriter, unit: string): Promise<void> => {
   for (let looks = 0; looks < MOST_LOOKS && !isStopped(await host.units.state(unit)); looks += 1)
     await host.pause(500)
 }
 
-/** Runs k3s to its end, which outlives the step: it must not be cut short between two files. */
+/**
+ * Runs a k3s command to completion in its own unit. The unit outlives the step, because the command must not
+ * be interrupted between two files.
+ */
 export const runK3s = async (host: HostWriter, { unit, args, fails }: K3sRun): Promise<void> => {
   await awaitEarlier(host, unit)
   try {

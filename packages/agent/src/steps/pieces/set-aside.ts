@@ -8,18 +8,17 @@ const EntrySchema = z.discriminatedUnion('was', [
   z.strictObject({ path: z.string(), was: z.literal('file'), copy: z.string() }),
 ])
 /**
- * Notes of what was at some paths before a step: nothing, a link, or a file whose copy is set aside. Holds no
- * content.
+ * Records what was at some paths before a step: nothing, a symlink, or a file with a rollback copy. It holds
+ * no file content.
  */
 export const AsideSchema = z.strictObject({
   entries: z.array(EntrySchema).max(64),
   folders: z.array(z.string()).max(64),
 })
-/** See {@link AsideSchema}. */
 export type Aside = z.infer<typeof AsideSchema>
 type Entry = z.infer<typeof EntrySchema>
 
-/** Folder below which an attempt keeps what its undo needs. */
+/** The directory in which an attempt keeps its rollback copies. */
 export const asideFolder = (order: { readonly id: string; readonly attempt: number }): AbsolutePath =>
   absolutePath(`/var/lib/drover/undo/${order.id}-${String(order.attempt)}`)
 
@@ -40,8 +39,8 @@ const absentFolders = async (
 }
 
 /**
- * Keeps copies of what is at the paths, with mode, owner and times, and notes which of their folders are
- * missing.
+ * Makes rollback copies of the paths, with mode, owner and times, and records which parent directories don't
+ * exist yet.
  */
 export const setAside = async (
   host: HostWriter,
@@ -74,7 +73,7 @@ const putBackOne = async (host: HostWriter, entry: Entry): Promise<void> => {
     await host.files.duplicate(absolutePath(entry.copy), path)
 }
 
-/** Puts everything back as it was noted and removes the folders that were not there; safe to repeat. */
+/** Restores the saved paths and removes the directories that didn't exist before. Idempotent. */
 export const putBack = async (host: HostWriter, aside: Aside): Promise<void> => {
   for (const entry of aside.entries) await putBackOne(host, entry)
   for (const folder of aside.folders) await host.files.removeEmpty(absolutePath(folder))

@@ -2,7 +2,10 @@ import { sysctlEntries, sysctlsUnlike, type SysctlValues } from '@drover/protoco
 import type { HostWriter } from '../../host/host.ts'
 import { readSysctlsNow } from '../../host/read/sysctls.ts'
 
-/** Sets those that have another value. Throws sysctl.refused where the kernel does not take one. */
+/**
+ * Sets the sysctls whose value differs and returns their names. Throws sysctl.refused if the kernel rejects
+ * one.
+ */
 export const setSysctls = async (host: HostWriter, values: SysctlValues): Promise<readonly string[]> => {
   const changed = sysctlsUnlike(values, await readSysctlsNow(host))
   for (const [name, value] of sysctlEntries(values))

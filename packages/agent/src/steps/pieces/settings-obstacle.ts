@@ -4,7 +4,9 @@ import type { HostReader } from '../../host/host.ts'
 import { AT } from '../../host/read/k3s-marks.ts'
 import { fileSourceOf, readRunningSettings } from '../../host/read/k3s-settings.ts'
 
-/** Why the comparison of settings that was approved doesn't hold for this host any more; null if it does. */
+/**
+ * Returns why the settings comparison in the approved plan no longer holds for this host, or null if it does.
+ */
 export const settingsObstacle = async (
   host: HostReader,
   { role, config, running }: StepParams<'k3s.adopt'>,

@@ -6,14 +6,14 @@ import { AT, latestBinary, readInstalled, readOnDisk, readStarted } from '../../
 import { readOwnPods } from '../../host/read/own-pods.ts'
 import { takeUnpacked } from './unpack-ahead.ts'
 
-/** Which unit is started, by which order, and with which revisions of what isn't on disk. */
+/** The role to start, the order that starts it, and the revisions of settings that aren't on disk. */
 export type Start = Revisions & { readonly role: Role; readonly order: OrderId }
 
-/** True while the unit runs or is on its way. */
+/** True if the unit is active, starting or reloading. */
 export const isRunning = (unit: UnitState): boolean =>
   unit.active === 'active' || unit.active === 'activating' || unit.active === 'reloading'
 
-/** The version of the binary, as far as Drover installed it. */
+/** The binary's version, if Drover installed it. */
 const versionMark = async (host: HostReader): Promise<{ version?: string }> => {
   const installed = await readInstalled(host)
   return installed === null ? {} : { version: installed.version }
@@ -21,21 +21,21 @@ const versionMark = async (host: HostReader): Promise<{ version?: string }> => {
 
 type Change = { readonly before: Started | null; readonly onDisk: OnDisk }
 
-/** Where k3s goes to another version, the pods that are ready here: they are to be so afterwards too. */
+/** On a version change, lists the pods that are ready now, because they should be ready again afterwards. */
 const podsMark = async (
   host: HostReader,
   role: Role,
   { before, onDisk }: Change,
 ): Promise<Pick<Started, 'pods'>> => {
   if (before === null) return {}
-  // Noted by an attempt that ended before systemd was told.
+  // Recorded by an attempt that ended before it asked systemd to restart k3s.
   if (before.before === onDisk.invocation && before.pods !== undefined) return { pods: before.pods }
   if (before.binary === onDisk.binary) return {}
   const pods = ((await readOwnPods(host, role)) ?? []).flatMap(({ uid, isReady }) => (isReady ? [uid] : []))
   return pods.length === 0 ? {} : { pods }
 }
 
-/** Puts an upgrade in its place: from now on k3s starts with it. */
+/** Moves a staged binary into place, so that k3s starts with it from now on. */
 const takeUpgrade = async (host: HostWriter, { binary }: OnDisk): Promise<void> => {
   if ((await latestBinary(host)) !== AT.nextBinary) return
   await takeUnpacked(host, binary ?? '')
@@ -43,8 +43,8 @@ const takeUpgrade = async (host: HostWriter, { binary }: OnDisk): Promise<void> 
 }
 
 /**
- * Has systemd start (or restart) the unit, once: what is on disk and the present invocation are written down
- * first.
+ * Starts or restarts k3s unless it already runs with the current settings. The on-disk state and the current
+ * invocation id are recorded first, so that a retry doesn't restart it twice.
  */
 export const startOnce = async (host: HostWriter, start: Start): Promise<void> => {
   const { role, order, shared } = start
@@ -55,7 +55,7 @@ export const startOnce = async (host: HostWriter, start: Start): Promise<void> =
   if (isRunning(unit) && isCurrent(before, onDisk, start)) return
   await takeUpgrade(host, onDisk)
   const { cursor } = await host.units.log(name, '')
-  // Who starts it for another reason leaves its certificates as they are.
+  // A start for any other reason keeps the certificate revision.
   const certificates = start.certificates ?? before?.certificates
   const mark = {
     binary: onDisk.binary ?? '',

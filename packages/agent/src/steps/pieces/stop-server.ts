@@ -8,22 +8,18 @@ import type { Claim } from '@drover/protocol'
 
 const UNIT = unitOf('server')
 
-/** How a server stood before its data were touched. */
+/** A server's state before a step changed its data. */
 export const StoodSchema = z.strictObject({
   active: z.boolean(),
   enabled: z.boolean(),
   claim: z.string().nullable(),
   db: z.boolean(),
-  /** Whether k3s had ever been up; notes of earlier agents lack it, and it had. */
+  /** Whether k3s had ever been up. Records from older agents lack this field, which then means true. */
   wasActive: z.boolean().optional(),
 })
-/** See {@link StoodSchema}. */
 export type Stood = z.infer<typeof StoodSchema>
 
-/**
- * Stops the server. Not enabled either: a power cut from here on must not have k3s start on no datastore at
- * all.
- */
+/** Stops and disables the server, so that k3s can't start without a datastore after a power cut. */
 export const stopServer = async (host: HostWriter): Promise<void> => {
   const unit = await host.units.state(UNIT)
   if (unit.enabled) await host.units.disable(UNIT)
@@ -32,7 +28,7 @@ export const stopServer = async (host: HostWriter): Promise<void> => {
 
 type Noted = { readonly [K in keyof Stood]-?: Exclude<Stood[K], undefined> }
 
-/** How the unit and the claim stand now; `db`: whether there are data. */
+/** Captures the current state of the unit and the claim. `db` says whether a datastore exists. */
 export const readStood = async (host: HostReader, db: boolean): Promise<Noted> => {
   const unit = await host.units.state(UNIT)
   return {
@@ -44,7 +40,7 @@ export const readStood = async (host: HostReader, db: boolean): Promise<Noted> =
   }
 }
 
-/** Promises the host to an incarnation; written last, since it says that all before it is done. */
+/** Writes the host's claim to an incarnation. Call it last, because it marks all earlier work as done. */
 export const writeClaim = (host: HostWriter, claim: Claim): Promise<void> =>
   host.files.write(AT.claim, renderMark(claim), 0o644)
 
@@ -57,7 +53,7 @@ const putMarksBack = async (host: HostWriter, was: Stood): Promise<void> => {
   else if (!(await host.files.has(AT.wasActive))) await host.files.write(AT.wasActive, '', 0o644)
 }
 
-/** Gives the claim and the unit back as they stood; where k3s ran it is started and looked at for a minute. */
+/** Restores the claim and the unit's state. If k3s was running, starts it and waits up to a minute for it. */
 export const standAgain = async (
   host: HostWriter,
   was: Stood,

@@ -26,7 +26,7 @@ const ETCD = '/var/lib/rancher/k3s/server/db/etcd'
 
 const setHealth = (root: string, healthy: boolean): void =>
   changeWorld(root, ({ etcd }) => void (etcd !== null && (etcd.healthy = healthy)))
-/** A host whose member answers otherwise from the moment at which the copy is made. */
+/** A host whose etcd member responds differently once the copy has started. */
 const changing = (root: string, then: (url: string) => LoopbackAnswer | null | undefined): HostWriter => {
   const made = { copy: false }
   const host = hostOf(root, ({ url }) => (made.copy ? then(url) : undefined))

@@ -21,7 +21,10 @@ const lacks = async (host: HostReader): Promise<string | null> => {
   return told.member === 'learner' ? "its etcd member is a learner, and learners can't be copied" : null
 }
 
-/** What is known before the first byte: where the leader does not agree, how far the member is by itself. */
+/**
+ * The member's state before the copy starts. If the leader doesn't confirm the count (`agreed` is false), it
+ * is the member's local one.
+ */
 type Before = { readonly told: EtcdFact; readonly agreed: boolean; readonly count: EtcdCount }
 
 const look = async (host: HostReader): Promise<Before> => {
@@ -49,8 +52,8 @@ const after = async (host: HostReader, { told, agreed, count }: Before): Promise
 }
 
 /**
- * Has the etcd member of this host give a copy of itself; consistent by {@link gradeEtcd}. The objects are
- * those at the revision before.
+ * Takes a snapshot from this host's etcd member, graded by {@link gradeEtcd}. The object count is from the
+ * revision before the copy.
  */
 export const takeEtcd: Taker = {
   lacks,

@@ -8,7 +8,10 @@ const isApiReady = async (host: HostReader): Promise<boolean> => {
   return answer?.status === 200 && answer.body.trim() === 'ok'
 }
 
-/** Copies k3s's SQLite file by SQLite's backup API; consistent where the API answers. */
+/**
+ * Copies k3s's SQLite file with SQLite's backup API. The snapshot is graded consistent if the API server is
+ * ready.
+ */
 export const takeSqlite: Taker = {
   lacks: async (host) =>
     (await host.files.has(DATASTORE.sqlite)) ? null : `there is no ${DATASTORE.sqlite}`,

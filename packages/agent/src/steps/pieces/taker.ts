@@ -3,16 +3,16 @@ import type { HostReader, HostWriter } from '../../host/host.ts'
 import type { AbsolutePath } from '../../host/path.ts'
 import type { StepContext } from '../step.ts'
 
-/** What is known of a copy beside its file. */
+/** The metadata that taking a snapshot yields besides the file. */
 export type Taken = Pick<Snapshot, 'objects' | 'grade' | 'etcd'>
 
-/** How a snapshot of one kind of datastore is taken. */
+/** Takes snapshots of one kind of datastore. */
 export type Taker = {
-  /** Why the host has nothing to copy, for people; null where it has. */
+  /** Returns why the host can't take a snapshot, or null if it can. */
   readonly lacks: (host: HostReader) => Promise<string | null>
-  /** What the copy takes at most, in bytes. */
+  /** An upper bound on the snapshot's size. */
   readonly bytes: (host: HostReader) => Promise<number>
-  /** Makes the copy as a new, durable file, and checks it. */
+  /** Writes the snapshot to a new, durable file and checks it. */
   readonly copy: (
     host: HostWriter,
     to: AbsolutePath,

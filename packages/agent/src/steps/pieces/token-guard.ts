@@ -43,7 +43,7 @@ const judge = async (host: HostReader, { params, secrets }: Context, kind: Kind)
 export const whyKeepTokens = async (host: HostReader, context: Context): Promise<string | null> => {
   const claim = await readClaim(host)
   if (claim === null || claim === 'damaged' || context.order.incarnation > claim.incarnation) return null
-  // A server whose data was set aside for a restore takes the token of the snapshot, which may be older.
+  // A server whose data was moved away for a restore takes the snapshot's token, which may be older.
   if (!(await host.files.has(AT.wasActive))) return null
   for (const kind of KINDS[context.params.role]) {
     const reason = await judge(host, context, kind)

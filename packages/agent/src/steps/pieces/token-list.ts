@@ -7,18 +7,18 @@ import { absolutePath } from '../../host/path.ts'
 import { AT } from '../../host/read/k3s-marks.ts'
 
 const CRED = `${K3S.data}/server/cred/`
-/** k3s writes its list of tokens at a start with other ones than before, and a copy of it is in the datastore. */
+/** k3s rewrites this token list when it starts with changed tokens. The datastore holds a copy. */
 const LIST = absolutePath(`${CRED}passwd`)
 
 const MOST_ASKS = 30
 
-/** The server token that this host's k3s was given. */
+/** Reads the server token that this host's k3s is configured with. */
 export const ownToken = async (host: HostReader): Promise<string> =>
   bareToken((await host.files.text(AT.serverToken)) ?? '').trim()
 
 /**
- * k3s reads from its list by which token the datastore opens, and puts the new one there first: where it got
- * no further, it could never change the datastore.
+ * k3s reads the datastore's current token from its list, but writes the new token there first. If it was
+ * interrupted after that, it could never update the datastore, so the list is reset.
  */
 const putListBack = async (host: HostWriter, token: string): Promise<void> => {
   const list = await host.files.text(LIST)
@@ -32,8 +32,8 @@ const ask = async (host: HostWriter, token: string, newToken: string): Promise<L
 }
 
 /**
- * Has k3s on this server take a server token and save its list in the datastore; the same token saves the
- * list.
+ * Makes k3s on this server switch to a server token and save its token list in the datastore. Passing the
+ * current token only saves the list.
  */
 export const saveToken = async (host: HostWriter, newToken: string): Promise<void> => {
   const token = await ownToken(host)
@@ -49,8 +49,8 @@ export const saveToken = async (host: HostWriter, newToken: string): Promise<voi
 }
 
 /**
- * True where k3s has changed its list at its last start: it would refuse that at the next one, as newer than
- * the datastore's.
+ * True if k3s changed its token list at its last start. At the next start it would reject the list as newer
+ * than the datastore's.
  */
 export const isListUnsaved = async (host: HostReader): Promise<boolean> => {
   const [list, started] = await Promise.all([host.files.stat(LIST), host.files.stat(AT.started)])
@@ -58,8 +58,8 @@ export const isListUnsaved = async (host: HostReader): Promise<boolean> => {
 }
 
 /**
- * Sees to it that k3s will start again: at its first start it saves its list itself. The mark of its start is
- * then younger than the list.
+ * Saves a changed token list so that k3s can start again; at its first start k3s does that itself. The start
+ * record is then rewritten to be newer than the list.
  */
 export const saveList = async (host: HostWriter, isFirst: boolean): Promise<void> => {
   if (!(await isListUnsaved(host))) return
@@ -67,20 +67,23 @@ export const saveList = async (host: HostWriter, isFirst: boolean): Promise<void
   await host.files.write(AT.started, (await host.files.text(AT.started)) ?? '', 0o644)
 }
 
-/** What k3s wants to be rid of before it starts; empty where that is more than its tokens and keys. */
+/**
+ * The files that k3s rejects as newer than the datastore. Empty if they include anything besides its tokens
+ * and keys.
+ */
 const refusedFiles = (error: unknown): readonly string[] => {
   const code: ErrorCode = 'k3s.newer-files'
   const files = error instanceof DroverError && error.code === code ? newerFiles(error.evidence) : []
   return files.every((file) => file.startsWith(CRED)) ? files : []
 }
 
-/** Whether k3s fails to start because of files that it can take from the datastore. */
+/** True if k3s failed to start because of credential files that it can reload from the datastore. */
 export const mayFollow = (error: unknown): boolean => refusedFiles(error).length > 0
 
-/** Removes those files; k3s has to be stopped. */
+/** Removes the credential files that k3s rejected as newer than the datastore. k3s must be stopped. */
 export const followDatastore = async (host: HostWriter, error: unknown): Promise<void> => {
   for (const file of refusedFiles(error)) await host.files.remove(absolutePath(file))
 }
 
-/** Has k3s take its list from the datastore at its next start. */
+/** Deletes the token list, so that k3s loads it from the datastore at its next start. */
 export const forgetList = (host: HostWriter): Promise<void> => host.files.remove(LIST)

@@ -2,8 +2,8 @@ import type { HostReader } from '../../host/host.ts'
 import { DATASTORE } from '../../host/read/datastore.ts'
 
 /**
- * Why k3s must not start with settings of these keys, for people: it would move its SQLite data to etcd, or
- * pass over what a cut move left; null where it may.
+ * Returns why k3s must not start with these config keys, or null if it may. It would migrate its SQLite data
+ * to etcd without a backup, or ignore what an interrupted migration left.
  */
 export const uncopied = async (host: HostReader, keys: readonly string[]): Promise<string | null> =>
   keys.includes('cluster-init') && (await host.files.has(DATASTORE.sqlite))

@@ -9,7 +9,7 @@ const DATA = `${K3S}/data`
 const on = { root: '' }
 const target = (name: string): string => readlinkSync(`${on.root}${DATA}/${name}`)
 
-/** As k3s does it, in the data folder that it is given. */
+/** Simulates k3s unpacking itself into a data directory. */
 const unpack = (folder: string, release: string): void => {
   for (const made of [`${release}/bin`, 'cni'])
     mkdirSync(`${on.root}${folder}/data/${made}`, { recursive: true })

@@ -4,24 +4,27 @@ import { type AbsolutePath, absolutePath, below } from '../../host/path.ts'
 import { AT } from '../../host/read/k3s-marks.ts'
 import { runAsUnit } from '../../host/run-as-unit.ts'
 
-/** Where k3s unpacks itself at its first use. */
+/** The directory into which k3s unpacks itself on first use. */
 export const UNPACKED = below(AT.data, 'data')
-/** Its link to what it unpacked last. */
+/** k3s's symlink to the release it unpacked last. */
 export const CURRENT = below(UNPACKED, 'current')
 
-/** A data folder of its own: in the real one it would also turn the links that the running k3s goes by. */
+/**
+ * A separate data directory, because unpacking in the real one would also repoint the symlinks that the
+ * running k3s uses.
+ */
 const AHEAD = below(AT.data, 'drover-next')
 const WHOSE = absolutePath(DROVER.unpacked)
 
-/** Takes away what was unpacked ahead. */
+/** Removes the files unpacked in advance for an upgrade. */
 export const dropUnpacked = async (host: HostWriter): Promise<void> => {
   await host.files.remove(WHOSE)
   await host.files.removeTree(AHEAD)
 }
 
 /**
- * Has an upgrade that waits for its restart unpack itself meanwhile, which else is a good part of the time
- * that k3s is down. Where that fails it does so at its start, which tells why.
+ * Unpacks a staged k3s binary before its restart, because unpacking is a large part of the downtime. If this
+ * fails, k3s unpacks at startup and reports the error then.
  */
 export const unpackAhead = async (host: HostWriter, sha256: string): Promise<void> => {
   await dropUnpacked(host)
@@ -38,7 +41,7 @@ export const unpackAhead = async (host: HostWriter, sha256: string): Promise<voi
   if (await host.files.has(AHEAD)) await host.files.write(WHOSE, sha256, 0o644)
 }
 
-/** The links to the CNI plugins, but not in the place of a plugin that somebody has put there. */
+/** Repoints the CNI plugin symlinks, without replacing a plugin that the user installed. */
 const linkPlugins = async (host: HostWriter, to: AbsolutePath): Promise<void> => {
   for (const name of (await host.files.list(below(AHEAD, 'data', 'cni'))) ?? []) {
     const link = below(UNPACKED, 'cni', name)
@@ -48,8 +51,8 @@ const linkPlugins = async (host: HostWriter, to: AbsolutePath): Promise<void> =>
 }
 
 /**
- * Puts what this binary has unpacked ahead where it looks for it, with the links that it makes when it
- * unpacks there. The folder comes last, as in k3s: until then a start of k3s does it all by itself.
+ * Moves the files unpacked in advance to where k3s expects them, and creates the symlinks that k3s would. As
+ * in k3s, the directory comes last; until it exists, k3s unpacks everything itself at startup.
  */
 export const takeUnpacked = async (host: HostWriter, sha256: string): Promise<void> => {
   const name = (await host.files.readLink(below(AHEAD, 'data', 'current')))?.split('/').at(-1)

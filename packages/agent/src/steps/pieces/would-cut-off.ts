@@ -3,7 +3,7 @@ import { parseIpAddr } from '../../core/parse/ip-addr.ts'
 import type { HostReader } from '../../host/host.ts'
 import { readSshPorts, readSshSessions } from '../../host/read/ssh-sessions.ts'
 
-/** Addresses of interfaces that no rule looks at. */
+/** The addresses of interfaces that the firewall doesn't filter. */
 const freeAddresses = async (host: HostReader, guarded: readonly string[]): Promise<ReadonlySet<string>> => {
   const { stdout } = await host.tools.read('ip', ['-j', '-d', 'addr'])
   const links = parseIpAddr(stdout).filter(({ name }) => !guarded.includes(name))
@@ -16,8 +16,8 @@ const said = ({ peer, port }: SshSession): string =>
   `the SSH session from ${peer} to port ${String(port)} is open now, and the rules would block it`
 
 /**
- * What these rules would cut off on paper: an SSH session that is open now, or a port that witnesses are to
- * reach; null: nothing.
+ * Evaluates the rules without applying them. Returns a message if they would block an open SSH session or a
+ * port that probers must reach, otherwise null.
  */
 export const wouldCutOff = async (
   host: HostReader,
