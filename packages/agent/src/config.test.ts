@@ -24,7 +24,7 @@ const good = JSON.stringify(GOOD)
 const with_ = (more: object): string => JSON.stringify({ ...GOOD, ...more })
 const asRoot = process.geteuid?.() === 0
 
-describe('readConfig', () => {
+describe('readAgentConfig', () => {
   let folder: string
   let path: string
   beforeEach(() => {
@@ -33,7 +33,7 @@ describe('readConfig', () => {
   })
   afterEach(() => rmSync(folder, { recursive: true }))
 
-  it('reads what the installer wrote', () => {
+  it('reads the config file written by the installer', () => {
     writeFileSync(path, `${good}\n`)
     expect(readConfig(path)).toMatchObject({ urls: GOOD.urls, pin: PIN })
     writeFileSync(path, with_({ releaseBase: 'http://10.0.0.1/releases' }))
@@ -75,7 +75,7 @@ describe('readConfig', () => {
       /key: isn't a coordinator's public key/,
     ],
     ['with a weak key', with_({ key: keyText(new Uint8Array(32)) }), /key: isn't a coordinator's public key/],
-  ])('refuses a file that is %s and names it', (_, content, reason) => {
+  ])('rejects invalid content and names the file in the error: %s', (_, content, reason) => {
     writeFileSync(path, content)
     expect(() => readConfig(path)).toThrow(reason)
     expect(() => readConfig(path)).toThrow(path)
@@ -96,18 +96,18 @@ describe('readConfig', () => {
       () => (writeFileSync(path, good), chmodSync(folder, 0o777)),
       /folder that others can write to/,
     ],
-  ])('refuses one that is %s', (_, make, reason) => {
+  ])('rejects a config file that is %s', (_, make, reason) => {
     make()
     expect(() => readConfig(path)).toThrow(reason)
   })
 
-  it('takes one in a folder like /tmp, where others cannot replace it', () => {
+  it('accepts a config file in a sticky directory like /tmp, where other users cannot replace it', () => {
     writeFileSync(path, good)
     chmodSync(folder, 0o1777)
     expect(readConfig(path).pin).toBe(PIN)
   })
 
-  it.skipIf(!asRoot)('refuses one of another user, and a folder of another user', () => {
+  it.skipIf(!asRoot)('rejects a config file or directory owned by another user', () => {
     writeFileSync(path, good)
     chownSync(path, 65_534, 65_534)
     expect(() => readConfig(path)).toThrow(/belongs to user 65534/)
@@ -116,7 +116,7 @@ describe('readConfig', () => {
     expect(() => readConfig(path)).toThrow(/folder that belongs to user 65534/)
   })
 
-  it('never rewrites what it refuses', () => {
+  it('never rewrites an invalid config file', () => {
     writeFileSync(path, '{"urls": oops')
     const before = statSync(path).mtimeMs
     expect(() => readConfig(path)).toThrow(/line 1/)

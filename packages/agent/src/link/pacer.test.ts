@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest'
 import { createPacer } from './pacer.ts'
 
-it('writes in order, a burst at once and the rest at the rate; stopping drops what waits and what comes later', () => {
+it('writes a burst immediately and the rest in order at the rate limit, and drops queued and later writes once stopped', () => {
   vi.useFakeTimers()
   let now = 0
   const pacer = createPacer(() => now)

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { createServerClock } from './server-clock.ts'
 
-it("counts the coordinator's time on by the monotonic clock alone", () => {
+it("advances the coordinator's time using only the monotonic clock", () => {
   const clock = createServerClock()
   expect(clock.at(5)).toBeNull()
   clock.set(1_700_000_000_000, 1_000.25)

@@ -19,7 +19,7 @@ const good = (request: string): readonly string[] => [
   'sec-websocket-protocol: drover1',
 ]
 
-describe('upgrade', () => {
+describe('upgradeToWebSocket', () => {
   let server: Server
   let answer: (request: string, socket: TLSSocket) => void
   let asked: string
@@ -59,14 +59,14 @@ describe('upgrade', () => {
     server.close()
   })
 
-  it('asks as a browser would, and gives back what came after the answer', async () => {
+  it('sends a standard upgrade request and returns the bytes that follow the response', async () => {
     expect(await ask()).toBe('rest')
     expect(asked).toMatch(
       /^GET \/agent\/v1 HTTP\/1\.1\r\nHost: c\.example:8443\r\nConnection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Key: [\w+/]{22}==\r\nSec-WebSocket-Protocol: drover1\r\n\r\n$/,
     )
   })
 
-  it('takes an answer that comes in pieces', async () => {
+  it('accepts a response that arrives in fragments', async () => {
     answer = (request, socket) => {
       const characters = [...good(request).join('\r\n').split(''), '\r\n\r', '\n', 're', 'st']
       const next = (): void => {
@@ -98,12 +98,12 @@ describe('upgrade', () => {
     ['another protocol', (lines) => lines.with(4, 'Sec-WebSocket-Protocol: drover2'), 'another protocol'],
     ['an extension', (lines) => [...lines, 'Sec-WebSocket-Extensions: permessage-deflate'], 'an extension'],
     ['an endless head', (lines) => [...lines, `X: ${'x'.repeat(20_000)}`], 'too long'],
-  ])('refuses %s', async (_name, change, why) => {
+  ])('rejects an upgrade response with %s', async (_name, change, why) => {
     answerWith((request) => change(good(request)))
     await expect(ask()).rejects.toThrow(why)
   })
 
-  it('ends with a connection that closes in the middle', async () => {
+  it('rejects when the connection closes mid-response', async () => {
     answer = (request, socket) => void socket.end(good(request).join('\r\n'))
     await expect(ask()).rejects.toThrow('closed before')
   })

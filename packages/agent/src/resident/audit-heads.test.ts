@@ -16,7 +16,7 @@ const open = () => {
   return { path, lines, clock, heads: auditHeadsAt(path, log, () => clock.now) }
 }
 
-it('keeps each head once, and the first of a day however many follow', async () => {
+it('stores each audit log head once and always retains the first of each day', async () => {
   const { heads, clock } = open()
   for (const seq of [1, 1, 2]) await heads.keep(headOf(seq))
   expect(await heads.read()).toEqual([headOf(1), headOf(2)])
@@ -26,7 +26,7 @@ it('keeps each head once, and the first of a day however many follow', async () 
   expect([kept.slice(0, 3), kept.length]).toEqual([[1, 3, 19], 2 + HEADS_KEPT.newest])
 })
 
-it('forgets the oldest day after a year, and all that it keeps is one message', async () => {
+it('drops the oldest audit log head after a year, so that all retained heads fit in one message', async () => {
   const { heads, clock, path } = open()
   const year = Array.from({ length: HEADS_KEPT.days }, (_, day) => ({ ...headOf(day + 1), day }))
   writeFileSync(path, JSON.stringify({ heads: year }))
@@ -37,7 +37,7 @@ it('forgets the oldest day after a year, and all that it keeps is one message', 
   expect(JSON.stringify(told).length).toBeLessThan(49_152)
 })
 
-it('sets a damaged file aside, and begins again', async () => {
+it('renames a corrupt audit heads file and starts a new one', async () => {
   const { heads, path, lines } = open()
   writeFileSync(path, '{"heads":[')
   await heads.keep(headOf(7))

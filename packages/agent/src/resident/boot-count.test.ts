@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { countBoot } from './boot-count.ts'
 
-it('counts each boot once, also where boots share the id of their kernel', () => {
+it("counts each boot once, even when boots share the kernel's boot id", () => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-boot-'))
   const paths = {
     count: join(folder, 'boot.json'),
@@ -30,7 +30,7 @@ it('counts each boot once, also where boots share the id of their kernel', () =>
   }
 })
 
-it('counts without keeping it where the count cannot be written: a full disk must not silence the agent', () => {
+it('still returns a boot count when it cannot be written, so that a full disk does not take the agent offline', () => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-boot-'))
   const paths = {
     count: join(folder, 'not there/boot.json'),

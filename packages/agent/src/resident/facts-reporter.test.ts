@@ -68,7 +68,7 @@ describe('startFactsReporter', () => {
     vi.useRealTimers()
   })
 
-  it('sends once at the start, then every 30 s where nothing changes', async () => {
+  it('sends facts at startup, then every 30 s when nothing changes', async () => {
     expect(sent).toEqual([{ ageMs: 0, ...none }])
     await pass(15_000)
     expect([reads, sent.length]).toEqual([2, 1])
@@ -76,7 +76,7 @@ describe('startFactsReporter', () => {
     expect([reads, sent.length]).toEqual([5, 3])
   })
 
-  it('says when a reading is over, also where nothing could be sent', async () => {
+  it('calls onRead after each read, even when sending fails', async () => {
     expect(over).toBe(1)
     isOpen = false
     facts = ready
@@ -84,13 +84,13 @@ describe('startFactsReporter', () => {
     expect([over, errors.length]).toEqual([2, 1])
   })
 
-  it('sends a change with the next look', async () => {
+  it('sends changed facts at the next poll', async () => {
     facts = ready
     await pass(15_000)
     expect(sent.at(-1)).toEqual({ ageMs: 0, ...ready })
   })
 
-  it('sends at the pace asked for, and then no longer', async () => {
+  it('sends facts at the requested interval until the observation ends', async () => {
     reporter.observe({ everyMs: 1_000, forMs: 5_000 })
     await pass(4_500)
     expect(sent.length).toBe(6)
@@ -98,7 +98,7 @@ describe('startFactsReporter', () => {
     expect([reads, sent.length]).toEqual([7, 6])
   })
 
-  it('reads all anew at the start and when something ended, not at each look', async () => {
+  it('bypasses the cache at startup and on request, but not on regular polls', async () => {
     reporter.observe({ everyMs: 250, forMs: 60_000 })
     await pass(500)
     expect(anew).toEqual([true, false, false, false])
@@ -107,20 +107,20 @@ describe('startFactsReporter', () => {
     expect(anew.slice(4)).toEqual([true])
   })
 
-  it('looks and sends when something ended, though nothing changed', async () => {
+  it('sends facts on request even when nothing changed', async () => {
     reporter.now()
     await pass(0)
     expect(sent.length).toBe(2)
   })
 
-  it('looks again where it was asked while it looked', async () => {
+  it('reads again when a report is requested during a read', async () => {
     reporter.observe({ everyMs: 60_000, forMs: 60_000 })
     reporter.now()
     await pass(1)
     expect(reads).toBe(3)
   })
 
-  it('owes nothing that it could not send, and sends when asked after the session came back', async () => {
+  it('does not queue unsent facts, and sends on request once the session is back', async () => {
     isOpen = false
     await pass(60_000)
     expect([sent.length, errors.length]).toEqual([1, 3])
@@ -130,7 +130,7 @@ describe('startFactsReporter', () => {
     expect(sent.length).toBe(2)
   })
 
-  it('goes on after a reading that never ended', async () => {
+  it('keeps polling after a read hangs', async () => {
     hangs = true
     await pass(15_000)
     hangs = false
@@ -141,7 +141,7 @@ describe('startFactsReporter', () => {
     expect([reads, sent.at(-1)]).toEqual([3, { ageMs: 0, ...ready }])
   })
 
-  it('sends nodes before the facts that name them, and again only where they changed, where asked and every 30 s', async () => {
+  it('sends the node list before the facts that refer to it, and resends it only on change, on request and every 30 s', async () => {
     facts = showing('one', 'two')
     reporter.observe({ everyMs: 1_000, forMs: 600_000 })
     await pass(0)
@@ -160,7 +160,7 @@ describe('startFactsReporter', () => {
     expect(parts.length).toBe(4)
   })
 
-  it('names no reading whose parts it could not send, and sends all of them the next time', async () => {
+  it('does not refer to a partly sent node list, and resends all of its chunks next time', async () => {
     facts = showing(...Array.from({ length: 600 }, (_, index) => `${String(index)}-${'x'.repeat(150)}`))
     cut = 1
     await pass(15_000)
@@ -175,7 +175,7 @@ describe('startFactsReporter', () => {
     expect(sent.at(-1)?.cluster).toEqual({ ready: true, nodes: 1 })
   })
 
-  it('says once that there are more nodes than can be told, and goes on with the rest', async () => {
+  it('logs one error when the node list is too large to send, and still reports the other facts', async () => {
     facts = showing(...Array.from({ length: 20_000 }, (_, index) => `${String(index)}-${'x'.repeat(150)}`))
     await pass(60_000)
     expect(parts).toEqual([])
@@ -183,7 +183,7 @@ describe('startFactsReporter', () => {
     expect(sent.at(-1)?.cluster).toEqual({ ready: true, nodes: null })
   })
 
-  it('reads nothing after it was stopped', async () => {
+  it('stops reading facts once stopped', async () => {
     reporter.stop()
     reporter.now()
     await pass(60_000)

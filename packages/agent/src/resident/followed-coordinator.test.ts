@@ -29,7 +29,7 @@ const open = (by = coordinator): ReturnType<typeof openFollowed> => {
   })
 }
 
-it('knows the coordinator by its newest word, also after a start', () => {
+it("uses the coordinator's newest succession record, also after a restart", () => {
   const first = open()
   expect([first.known().pin, first.heard([]), first.heard([word(1, 'B')])]).toEqual([pin('A'), false, true])
   expect(first.heard([word(1, 'B')])).toBe(false)
@@ -40,13 +40,13 @@ it('knows the coordinator by its newest word, also after a start', () => {
   )
 })
 
-it('takes no word from before it last met the coordinator', () => {
+it('ignores succession records older than the last seen epoch', () => {
   held.epoch = 7
   const known = open()
   expect([known.heard([word(6, 'B')]), known.heard([word(7, 'B')])]).toEqual([false, true])
 })
 
-it('forgets the words of a coordinator that it was taken from, and what is damaged', () => {
+it('discards succession records of a previous coordinator, and a corrupt file', () => {
   open().heard([word(1, 'B')])
   expect(open(signingKey(new Uint8Array(32).fill(2))).known().pin).toBe(pin('A'))
   expect(existsSync(join(held.folder, 'succession.json'))).toBe(false)

@@ -6,7 +6,7 @@ import { helloFactsSchema } from '@drover/protocol/wire'
 import { expect, it } from 'vitest'
 import { createHelloFacts, displayName } from './hello-facts.ts'
 
-it('says what HELLO takes, with digests of bundle and policy', async () => {
+it('returns valid HELLO facts, including digests of the bundle and the policy', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-hello-'))
   try {
     const bundle = join(folder, 'agent.cjs')
@@ -40,6 +40,6 @@ it.each([
   ['(none)', 'none'],
   ['---', 'host'],
   ['', 'host'],
-])('shows %j as %j', (name, shown) => {
+])('sanitizes hostname %j to %j', (name, shown) => {
   expect(displayName(name)).toBe(shown)
 })

@@ -42,14 +42,14 @@ describe('startInventoryReporter', () => {
     vi.useRealTimers()
   })
 
-  it('reads and sends all of it at the start and every ten minutes', async () => {
+  it('collects and sends the full inventory at startup and every ten minutes', async () => {
     expect(asked).toEqual([{ sections: [], fresh: false }])
     expect(sent).toEqual([{ ageMs: { hardware: 0, network: 0, state: 0 }, sections: line([]).sections }])
     await pass(600_000)
     expect(asked.length).toBe(2)
   })
 
-  it('answers whoever asks, however often, on top of what it tells by itself', async () => {
+  it('answers every refresh request, even after unsolicited reports have used up the rate limit', async () => {
     for (let turn = 0; turn < 60; turn += 1) {
       reporter.collect(['network'])
       await pass(0)
@@ -63,7 +63,7 @@ describe('startInventoryReporter', () => {
     }
   })
 
-  it('says how old a reading is by when it began', async () => {
+  it("measures a section's age from the start of its collection", async () => {
     answer = async (names) => {
       await new Promise((resolve) => void setTimeout(resolve, 700))
       return line(names)
@@ -73,7 +73,7 @@ describe('startInventoryReporter', () => {
     expect(sent.at(-1)?.ageMs).toEqual({ state: 700 })
   })
 
-  it('reads what is asked for, all requests of one moment in one child, and sends only that', async () => {
+  it('merges queued requests into one child process and sends only the requested sections', async () => {
     const gate = Promise.withResolvers<void>()
     answer = async (names) => {
       await gate.promise
@@ -91,20 +91,20 @@ describe('startInventoryReporter', () => {
     expect(Object.keys(sent.at(-1)?.sections ?? {}).toSorted()).toEqual(['network', 'state'])
   })
 
-  it('measures anew where a person asked', async () => {
+  it('bypasses cached measurements when the user requests a refresh', async () => {
     reporter.collect([], true)
     await pass(0)
     expect(asked.at(-1)).toEqual({ sections: [], fresh: true })
   })
 
-  it('tells the age of what it knows when a session opens', async () => {
+  it('resends cached sections with their age when a session opens', async () => {
     await pass(20_000)
     reporter.resend()
     await pass(0)
     expect(sent.at(-1)?.ageMs).toEqual({ hardware: 20_000, network: 20_000, state: 20_000 })
   })
 
-  it('is no faster than the coordinator takes it, and loses nothing', async () => {
+  it("stays within the coordinator's rate limit without losing updates", async () => {
     for (let round = 0; round < 30; round += 1) {
       reporter.collect(['network'])
       await pass(1_000)
@@ -116,7 +116,7 @@ describe('startInventoryReporter', () => {
     expect(sent.at(-1)?.ageMs['network']).toBeGreaterThan(0)
   })
 
-  it('keeps what could not be sent for the next session', async () => {
+  it('keeps unsent sections for the next session', async () => {
     isOpen = false
     reporter.collect(['state'])
     await pass(0)
@@ -126,7 +126,7 @@ describe('startInventoryReporter', () => {
     expect(Object.keys(sent.at(-1)?.sections ?? {}).toSorted()).toEqual([...all])
   })
 
-  it('says what could not be read, keeps the rest, and goes on after a child that failed', async () => {
+  it('logs failed sections, keeps the others, and continues after the child process fails', async () => {
     answer = async () => ({ sections: line(['network']).sections, failed: { hardware: 'no answer' } })
     reporter.collect([])
     await pass(0)
@@ -140,7 +140,7 @@ describe('startInventoryReporter', () => {
     expect(Object.keys(sent.at(-1)?.sections ?? {})).toContain('state')
   })
 
-  it('reads what was asked for during a reading that failed, and what failed again by itself, more rarely each time', async () => {
+  it('serves requests queued during a failed collection, and retries failures with backoff', async () => {
     const gate = Promise.withResolvers<InventoryLine>()
     answer = () => gate.promise
     reporter.collect([], true)
@@ -166,7 +166,7 @@ describe('startInventoryReporter', () => {
     ])
   })
 
-  it('goes on after a child that never ended', async () => {
+  it('continues after a child process hangs', async () => {
     answer = () => new Promise(() => undefined)
     reporter.collect([])
     await pass(120_000)

@@ -47,11 +47,11 @@ describe('openLinkStore', () => {
   })
   afterEach(() => rmSync(folder, { recursive: true }))
 
-  it('has no way in without a token', async () => {
+  it('returns no credentials when there is neither a join token nor an enrolment record', async () => {
     expect([await open().entry(), await open().endpoints(), open().epoch()]).toEqual([null, [], 0])
   })
 
-  it('enrols by the token and resumes by the record ever after, for whose coordinator the token is gone', async () => {
+  it('enrols with the join token, deletes it, and then resumes with the enrolment record', async () => {
     const token = makeToken('join')
     putToken(`${tokenText(token)}\n`)
     const store = open()
@@ -66,7 +66,7 @@ describe('openLinkStore', () => {
     expect(statSync(join(folder, 'enrolment.json')).mode & 0o777).toBe(0o600)
   })
 
-  it('keeps the last good endpoints and the highest epoch, and writes nothing that is the same', async () => {
+  it('keeps the last good endpoints and the highest epoch, and skips writes that change nothing', async () => {
     const store = open()
     await store.accepted(acceptedBy())
     const { ino } = statSync(join(folder, 'enrolment.json'))
@@ -76,7 +76,7 @@ describe('openLinkStore', () => {
     expect([await open().endpoints(), open().epoch()]).toEqual([['https://10.0.0.1:8443'], 3])
   })
 
-  it('believes no record of another coordinator, unless a token says that this host is to enrol anew', async () => {
+  it("rejects another coordinator's enrolment record unless a join token is present", async () => {
     const store = open()
     await store.accepted(acceptedBy(signingKey(generateSigningPair().secret)))
     expect(open).toThrow(/signed by another coordinator/)
@@ -90,19 +90,19 @@ describe('openLinkStore', () => {
     [tokenText(makeToken('api')), /isn't a join token \(other-kind\)/],
     ['\n', /isn't a join token \(empty\)/],
     ['drvj1_x', /isn't a join token \(not-a-token\)/],
-  ])('refuses the token %j without repeating it', (text, reason) => {
+  ])('rejects the invalid join token %j without echoing it', (text, reason) => {
     putToken(text)
     expect(open).toThrow(reason)
     expect(open).not.toThrow(text.trim() === '' ? 'never' : text)
   })
 
-  it('refuses a token that others can read', () => {
+  it('rejects a join token file that other users can read', () => {
     putToken(tokenText(makeToken('join')), 0o644)
     expect(open).toThrow(/join-token: has mode 0644/)
   })
 
   it.each(['', '{"nodeId":"h-a"', '{"nodeId":"h-a","new":1}'])(
-    'asks for a new record by its key alone where that is damaged: %j',
+    'resumes with the host key alone when the enrolment record is corrupt: %j',
     async (text) => {
       const record = join(folder, 'enrolment.json')
       writeFileSync(record, text, { mode: 0o600 })

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { machineHashes } from './machine-hashes.ts'
 
-describe('machineHashes', () => {
+describe('readMachineHashes', () => {
   let root: string
   const put = (path: string, text: string): void => {
     mkdirSync(dirname(join(root, path)), { recursive: true })
@@ -19,11 +19,11 @@ describe('machineHashes', () => {
   })
   afterEach(() => rmSync(root, { recursive: true }))
 
-  it('is null for what the host does not have', () => {
+  it('returns null for identifiers that the host does not have', () => {
     expect(machineHashes(root)).toEqual({ machineId: null, productUuid: null, macs: null })
   })
 
-  it('tells machines apart without naming them', () => {
+  it('distinguishes machines without revealing their identifiers', () => {
     put('etc/machine-id', 'e33f0c7a8fbb4b0a8d3a4f7f1c0d2e5b')
     put('sys/class/dmi/id/product_uuid', '4C4C4544-0000')
     const one = machineHashes(root)
@@ -37,7 +37,7 @@ describe('machineHashes', () => {
     })
   })
 
-  it('takes permanent addresses of hardware in any order, also of members of a bond', () => {
+  it('hashes permanent hardware MACs regardless of order, including those of bond members', () => {
     link('eth0', { 'device/vendor': '0x8086', address: '52:54:00:00:00:01' })
     link('eth1', { 'device/vendor': '0x8086', address: '52:54:00:00:00:02' })
     link('br0', { address: '02:00:00:00:00:09', addr_assign_type: '3' })
@@ -59,7 +59,7 @@ describe('machineHashes', () => {
     expect(machineHashes(root).macs).toBe(plain)
   })
 
-  it('takes the first Ethernet link of a container', () => {
+  it('uses the MAC of the first Ethernet link in a container', () => {
     link('lo', { type: '772', ifindex: '1', address: '00:00:00:00:00:00' })
     link('cni0', { ifindex: '9', addr_assign_type: '3', address: 'aa:00:00:00:00:01' })
     link('host0', { ifindex: '2', addr_assign_type: '3', address: 'f2:3a:cf:63:6d:f6' })

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { createNetworkWatch } from './network-watch.ts'
 
-it('calls back for each change after the first look', () => {
+it('calls back for each network change after the first poll', () => {
   const texts = ['a', 'a', 'b', 'b', 'a']
   let changes = 0
   const watch = createNetworkWatch(
@@ -12,7 +12,7 @@ it('calls back for each change after the first look', () => {
   expect(seen).toEqual([0, 0, 1, 1, 2])
 })
 
-it('sees no change where there is none on this machine', () => {
+it("reports no change when this machine's network is unchanged", () => {
   let changes = 0
   const watch = createNetworkWatch(() => (changes += 1))
   watch.look()
@@ -20,7 +20,7 @@ it('sees no change where there is none on this machine', () => {
   expect(changes).toBe(0)
 })
 
-it('looks again the next time where nothing can be read now', () => {
+it('retries at the next poll when the network state cannot be read', () => {
   let changes = 0
   const reads = [
     () => 'a',

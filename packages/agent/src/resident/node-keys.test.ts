@@ -14,7 +14,7 @@ import { generateSealPair, toText } from '@drover/protocol/node'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { openNodeKeys, readNodeKeys } from './node-keys.ts'
 
-describe('the keys of a host', () => {
+describe('openNodeKeys', () => {
   let root: string
   let folder: string
   const path = (name: string): string => join(folder, name)
@@ -35,7 +35,7 @@ describe('the keys of a host', () => {
   })
   afterEach(() => rmSync(root, { recursive: true }))
 
-  it('are made once, for their owner alone, and stay', () => {
+  it('generates owner-only keys once and reuses them', () => {
     const made = openNodeKeys(folder)
     expect([
       statSync(folder).mode & 0o777,
@@ -47,7 +47,7 @@ describe('the keys of a host', () => {
     expect(made.node.publicKey).not.toEqual(made.seal.publicKey)
   })
 
-  it('are made whole where a first start was cut short', () => {
+  it('completes the keys after an interrupted first start', () => {
     const { seal } = openNodeKeys(folder)
     rmSync(path('node.json'))
     writeFileSync(path('node.json.new'), '{"type"')
@@ -58,7 +58,7 @@ describe('the keys of a host', () => {
   it.each<[string, () => void, RegExp]>([
     ['lost', () => rmSync(path('seal.json')), /seal\.json: is missing; a new key/],
     ['empty', () => writeFileSync(path('seal.json'), ''), /seal\.json: is empty; a new key/],
-  ])('stay who this host is where the one for secrets is %s: that one is made anew', (_what, harm, said) => {
+  ])('keeps the host identity and regenerates the seal key when that key is %s', (_what, harm, said) => {
     const { node, seal } = openNodeKeys(folder)
     harm()
     expect(() => readNodeKeys(folder)).toThrow(/seal\.json: is/)
@@ -118,7 +118,7 @@ describe('the keys of a host', () => {
     ],
     ['PEM', () => writeFileSync(path('node.json'), '-----BEGIN PRIVATE KEY-----\n'), /node\.json: line 1: /],
     ['empty', () => writeFileSync(path('node.json'), ''), /node\.json: is empty/],
-  ])('are refused where one is %s', (_, spoil, reason) => {
+  ])('rejects a key that is %s', (_, spoil, reason) => {
     openNodeKeys(folder)
     spoil()
     expect(() => openNodeKeys(folder)).toThrow(reason)

@@ -16,7 +16,7 @@ const listen = async (): Promise<number> => {
   return (server.address() as AddressInfo).port
 }
 
-test('a port that listens is open, one that does not is refused: both were reached, in the order asked', async () => {
+test('reports a listening port as open and a closed one as refused, with connect times, in request order', async () => {
   const open = await listen()
   const closed = 1 // A fixed port, because one that was free a moment ago may have been taken since.
   const targets = [closed, open].map((port) => ({ host, ip: '127.0.0.1', port }))
@@ -29,7 +29,7 @@ test('a port that listens is open, one that does not is refused: both were reach
   expect(results.every(({ connectUs }) => connectUs !== null && connectUs > 0)).toBe(true)
 })
 
-test('an address that is not ours to dial from reaches nothing', async () => {
+test('reports unreachable when the source address does not belong to this host', async () => {
   const port = await listen()
   const { results } = await probe({
     id: 'p2',

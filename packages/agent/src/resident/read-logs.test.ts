@@ -12,7 +12,7 @@ const hostSaying = (stdout: string, code = 0, stderr = '') => {
 }
 
 describe('readLogs', () => {
-  it('asks journalctl for the unit and masks what looks like a secret', async () => {
+  it('runs journalctl for the unit and masks secrets', async () => {
     const host = hostSaying(`one token=K10${'a'.repeat(64)}::server:verysecret\ntwo\n`)
     const chunks = await readLogs(host, { id: 'q', unit: 'k3s', lines: 10 })
     expect(host.asked).toEqual([['-u', 'k3s.service', '-n', '10', '-o', 'short-iso', '--no-pager', '-q']])
@@ -21,7 +21,7 @@ describe('readLogs', () => {
     ])
   })
 
-  it('cuts long logs into chunks that fit a frame; the last one says so', async () => {
+  it('splits long logs into chunks that fit in a frame and marks the last one', async () => {
     const text = Array.from({ length: 500 }, (_, index) => `${String(index)} ${'ü"'.repeat(200)}`).join('\n')
     const chunks = await readLogs(hostSaying(text), { id: 'q', unit: 'drover-agent', lines: 1000 })
     expect(chunks.map((chunk) => chunk.end)).toEqual([...chunks.slice(1).map(() => false), true])
@@ -32,7 +32,7 @@ describe('readLogs', () => {
     }
   })
 
-  it('gives no more lines than asked for, none longer than a chunk may hold, and what journalctl complains of', async () => {
+  it("limits the number and length of lines, and returns journalctl's error output", async () => {
     const [chunk] = await readLogs(hostSaying(`${'x'.repeat(9000)}\nlast\n`), {
       id: 'q',
       unit: 'k3s',

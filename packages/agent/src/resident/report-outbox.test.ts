@@ -25,7 +25,7 @@ const makeOutbox = () => {
 }
 
 describe('createReportOutbox', () => {
-  it('waits for an acknowledgement of an end, and of nothing else', async () => {
+  it('waits for acknowledgement of final results only', async () => {
     const { acknowledged, sent, outbox } = makeOutbox()
     outbox.deliver(progress)
     outbox.deliver(done)
@@ -38,7 +38,7 @@ describe('createReportOutbox', () => {
     expect(acknowledged).toEqual([done])
   })
 
-  it('sends an end again with the next session, not twice in one', async () => {
+  it('resends a result in the next session, but not twice in the same one', async () => {
     const { acknowledged, sent, outbox } = makeOutbox()
     outbox.deliver(done)
     outbox.resend()

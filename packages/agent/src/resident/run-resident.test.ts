@@ -48,7 +48,7 @@ const makeOrders = () => {
   return { kept, make: (parts: OrdersParts) => ((kept.parts = parts), orders) }
 }
 
-describe('runResident against the half of a coordinator', () => {
+describe('runResident against a minimal coordinator', () => {
   let folder: string
   let coordinator: CoordinatorHalf
   let residents: Resident[]
@@ -125,7 +125,7 @@ describe('runResident against the half of a coordinator', () => {
     rmSync(folder, { recursive: true })
   })
 
-  it('enrols once and tells what it sees', async () => {
+  it('enrols once and reports heartbeat, facts and inventory', async () => {
     await start()
     expect((await heard('heartbeat')).body).toMatchObject({ openOrders: 0 })
     expect((await heard('facts')).body).toMatchObject({ facts: { claim: null } })
@@ -136,7 +136,7 @@ describe('runResident against the half of a coordinator', () => {
     expect(coordinator.opened[0]?.nodeId).toBe(hostIdOf(openNodeKeys(join(folder, 'keys')).node.publicKey))
   })
 
-  it('reaches its coordinator through a proxy, which alone knows where that is', async () => {
+  it("connects through a proxy that alone can resolve the coordinator's name", async () => {
     const proxy = await startProxy({ login: 'anna:secret' })
     const behind = coordinator.agentJson.replaceAll('127.0.0.1', 'coordinator.test')
     writeFileSync(join(folder, 'agent.json'), behind)
@@ -153,7 +153,7 @@ describe('runResident against the half of a coordinator', () => {
     await proxy.stop()
   })
 
-  it('comes back as the same host without a token', async () => {
+  it('reconnects as the same host without a join token', async () => {
     const first = await start()
     await heard('heartbeat')
     await first.stop()
@@ -164,7 +164,7 @@ describe('runResident against the half of a coordinator', () => {
     expect(coordinator.registry.asked).toMatchObject({ enrol: 1, resume: 1 })
   })
 
-  it('takes orders over before it acknowledges them, and tells the executor the time of the coordinator', async () => {
+  it("submits orders to the executor before acknowledging them, and gives it the coordinator's time", async () => {
     await start()
     await heard('heartbeat')
     await coordinator.send('order', order)
@@ -173,7 +173,7 @@ describe('runResident against the half of a coordinator', () => {
     expect(executor.kept.parts?.serverNow()).toBeGreaterThan(1_700_000_000_000)
   })
 
-  it('reports an end until it is stored, over sessions, with fresh facts behind it', async () => {
+  it('resends a result across sessions until it is stored, followed by fresh facts', async () => {
     await start()
     await heard('inventory')
     let refusals = 1
@@ -195,7 +195,7 @@ describe('runResident against the half of a coordinator', () => {
     )
   })
 
-  it('observes, refreshes and reads logs when asked', async () => {
+  it('handles observe, inventory refresh, audit and log requests', async () => {
     await start()
     await heard('inventory')
     const from = coordinator.received.length
@@ -219,7 +219,7 @@ describe('runResident against the half of a coordinator', () => {
     expect((await heard('logs.found')).body).toMatchObject({ re: 's', lines: [], end: { more: false } })
   })
 
-  it('says why the coordinator does not let it in', async () => {
+  it('reports why the coordinator refused the connection', async () => {
     writeFileSync(
       join(folder, 'join-token'),
       tokenText({ kind: 'join', id: 'aaaaaaaaaa', secret: new Uint8Array(32) }),

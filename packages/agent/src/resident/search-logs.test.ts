@@ -56,7 +56,7 @@ describe('searchLogs', () => {
     [60, etcd('three')],
   ]
 
-  it('gives the last lines of a component, oldest first, and says whether there are more', async () => {
+  it("returns a component's last lines, oldest first, and reports whether there are more", async () => {
     const host = hostWith(journal)
     const { lines, end } = await search(host)
     expect([ages(lines), end]).toEqual([[90, 70, 60], { more: false, begins: null }])
@@ -66,7 +66,7 @@ describe('searchLogs', () => {
     expect(ages((await search(host, { bytes: 1 })).lines)).toEqual([60])
   })
 
-  it('says where the journal begins if that is later than what was asked for', async () => {
+  it('reports where the journal starts if that is later than the requested range', async () => {
     const begin = (why: string) => ({ more: false, begins: { at: NOW - 90_000, why } })
     expect((await search(hostWith(journal), { sinceS: 3600 })).end).toEqual(begin('age'))
     expect((await search(hostWith(journal), { sinceS: 75 })).end).toEqual({ more: false, begins: null })
@@ -75,7 +75,7 @@ describe('searchLogs', () => {
     expect((await search(lost, { sinceS: 3600 })).end).toEqual(begin('boot'))
   })
 
-  it('masks secrets, also the lines in the middle of a key, and cuts long logs into frames', async () => {
+  it('masks secrets, including the middle lines of a PEM key, and splits long logs into frames', async () => {
     const key = 'MIIEvQIBADANBgkqhkiG9w0BAQEFAASCBKcwggSjAgEAAoIBAQC7VJTUt9Us8cKj'
     const said = [etcd(`token=K10${'a'.repeat(64)}::server:verysecret`), key]
     const { lines } = await search(hostWith(said.map((text, at) => [9 - at, text] as const)))
@@ -84,7 +84,7 @@ describe('searchLogs', () => {
     expect((await search(hostWith(long), { lines: 9999, bytes: 10 ** 7 })).lines.length).toBe(3000)
   })
 
-  it("reads containerd's lines from its own file, and says where an older one was packed away", async () => {
+  it("reads containerd's own log file and reports when older lines were rotated away", async () => {
     const line = (ago: number): string =>
       `time="${new Date(NOW - ago * 1000).toISOString()}" level=info msg="${String(ago)}"\n`
     const containerd = `${line(90)}goes on\n${line(60)}`
@@ -107,7 +107,7 @@ describe('searchLogs', () => {
     })
   })
 
-  it('tells what journalctl complains of', async () => {
+  it("returns journalctl's error output as a log line", async () => {
     const broken = hostWith([], { lines: async () => ({ end: 'whole', stderr: 'No journal files\n' }) })
     expect((await search(broken)).lines).toMatchObject([{ text: 'No journal files' }])
   })

@@ -10,7 +10,7 @@ const waiting = (cause: Extract<LinkState, { kind: 'waiting' }>['cause']): LinkS
   retryInMs: 1,
 })
 
-it('names the host to let in as the coordinator knows it, whatever it is called there', () => {
+it('uses the host id, not its name, in the approval command', () => {
   expect(stateOfLink({ ...open, state: 'pending', skewMs: 0 }, none)).toMatchObject({
     id: 'h-a',
     message: expect.stringMatching(/drover approve host h-a$/) as string,
@@ -30,11 +30,11 @@ it.each<[LinkState, string | undefined]>([
   [waiting({ code: 'pin-mismatch', detail: 'saw x' }), 'connecting'],
   [waiting({ code: 'ended', close: 1006, detail: 'x' }), 'connecting'],
   [{ kind: 'closed' }, undefined],
-])('%j is shown as %s', (link, state) => {
+])('maps link state %j to status %s', (link, state) => {
   expect(stateOfLink(link, none)?.state).toBe(state)
 })
 
-it('names the proxy that the link goes through, without its login', () => {
+it('names the proxy in use without its credentials', () => {
   const proxies = () => ({ ...none(), https: 'http://anna:secret@proxy.example:3128' })
   expect(stateOfLink({ ...open, state: 'active' }, proxies)?.message).toBe(
     'h-a is connected to https://c through the proxy http://proxy.example:3128',

@@ -28,7 +28,7 @@ const writeWithoutRoom = (path: string): void => {
   )
 }
 
-it('leaves the old file where there is no room for the new one, and nothing beside it', () => {
+it('keeps the old file and leaves no temporary file when there is no space for the new one', () => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-durable-'))
   try {
     writeFileSync(join(folder, 'record.json'), 'the record')

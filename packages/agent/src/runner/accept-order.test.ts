@@ -35,8 +35,8 @@ const policyForAll = (): void => {
   chmodSync(`${held.root}/etc/drover/policy.json`, 0o666)
 }
 
-describe('readOrder', () => {
-  it('reads what the coordinator has signed, and nothing else', async () => {
+describe('verifyOrder', () => {
+  it('accepts only unmodified orders signed by the coordinator', async () => {
     const signed = await sealAndSign(keys, orderOf('k3s.config'), {})
     expect(readOrder(signed, keys.verify)?.kind).toBe('k3s.config')
     expect(readOrder(signed, newOrderKeys().verify)).toBeNull()
@@ -48,7 +48,7 @@ describe('readOrder', () => {
 })
 
 describe('acceptOrder', () => {
-  it('takes a good order and remembers its epoch and fence', async () => {
+  it('accepts a valid order and persists its epoch and fence', async () => {
     expect(await accept({ epoch: 4, fence: { resource: 'home', value: 9 } })).toMatchObject({ ok: true })
     expect(await readFences(hostOf(held.root))).toEqual({ epoch: 4, fences: { home: 9 } })
   })
@@ -63,11 +63,11 @@ describe('acceptOrder', () => {
     expect((await readFences(hostOf(held.root))).epoch).toBe(0)
   })
 
-  it("refuses everything while the coordinator's time isn't known yet", async () => {
+  it("refuses all orders until the coordinator's time is known", async () => {
     expect(await accept({}, null)).toMatchObject({ ok: false, code: 'order.expired' })
   })
 
-  it('refuses a lower epoch and a lower fence, and takes equal ones', async () => {
+  it('refuses a lower epoch or fence and accepts equal ones', async () => {
     await accept({ epoch: 4, fence: { resource: 'home', value: 9 } })
     expect(await accept({ epoch: 3, fence: { resource: 'home', value: 10 } })).toMatchObject({
       code: 'order.epoch',
@@ -79,7 +79,7 @@ describe('acceptOrder', () => {
     expect(await accept({ epoch: 4, fence: { resource: 'other', value: 1 } })).toMatchObject({ ok: true })
   })
 
-  it('judges a fence within its epoch: a higher epoch begins anew, and keeps what came before out', async () => {
+  it('resets the fences on a higher epoch and then refuses the earlier epoch', async () => {
     await accept({ epoch: 4, fence: { resource: 'home', value: 9 } })
     expect(await accept({ epoch: 5, fence: { resource: 'home', value: 2 } })).toMatchObject({ ok: true })
     expect(await readFences(hostOf(held.root))).toEqual({ epoch: 5, fences: { home: 2 } })
@@ -91,7 +91,7 @@ describe('acceptOrder', () => {
     })
   })
 
-  it('stops rather than guess where the fences are damaged', async () => {
+  it('throws instead of guessing when the fences file is corrupt', async () => {
     writeFileSync(`${held.root}/var/lib/drover/fences.json`, '{"epoch":')
     await expect(accept()).rejects.toMatchObject({ code: 'step.journal' })
   })
@@ -100,18 +100,18 @@ describe('acceptOrder', () => {
     ['another cluster', '{"cluster":"other","incarnation":1,"seed":"h-aaaaaaaaaaaaaaaa"}'],
     ['a later incarnation', '{"cluster":"home","incarnation":2,"seed":"h-aaaaaaaaaaaaaaaa"}'],
     ['something unreadable', '{"cluster":"home"'],
-  ])('refuses what contradicts a claim of %s', async (_name, text) => {
+  ])("refuses an order when the host's claim is for %s", async (_name, text) => {
     claim(text)
     expect(await accept()).toMatchObject({ ok: false, code: 'order.claim' })
   })
 
-  it('takes an order of the claimed cluster', async () => {
+  it('accepts an order for the cluster that the host belongs to', async () => {
     claim('{"cluster":"home","incarnation":1,"seed":"h-aaaaaaaaaaaaaaaa"}')
     expect(await accept()).toMatchObject({ ok: true })
     expect(await accept({ cluster: ClusterNameSchema.parse('other') })).toMatchObject({ code: 'order.claim' })
   })
 
-  it('honours VETO', async () => {
+  it('refuses an order when the VETO file exists', async () => {
     writeFileSync(`${held.root}/etc/drover/VETO`, '')
     expect(await accept()).toMatchObject({ code: 'order.veto' })
   })
@@ -126,12 +126,12 @@ describe('acceptOrder', () => {
     ['is a link', () => symlinkSync('/etc/hostname', `${held.root}/etc/drover/policy.json`)],
     ['is a folder', () => mkdirSync(`${held.root}/etc/drover/policy.json`)],
     ['is far too large', () => policy(`{"version":1}${' '.repeat(70_000)}`)],
-  ])('changes nothing where policy.json %s', async (_name, make) => {
+  ])('refuses an order when policy.json %s', async (_name, make) => {
     make()
     expect(await accept()).toMatchObject({ ok: false, code: 'order.policy' })
   })
 
-  it('takes what policy.json does not deny', async () => {
+  it('accepts an order that policy.json does not deny', async () => {
     policy({ version: 1, deny_types: ['k3s.uninstall'] })
     expect(await accept()).toMatchObject({ ok: true })
   })

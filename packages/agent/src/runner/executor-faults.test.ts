@@ -15,7 +15,7 @@ const keys = newOrderKeys()
 const install = orderOf('binary.install')
 const config = orderOf('k3s.config')
 type Held = { root: string; reports: OrderReport[]; troubles: string[]; open: Executor[] }
-describe('an executor in trouble', () => {
+describe('executor fault handling', () => {
   let held: Held
 
   beforeEach(() => {
@@ -57,7 +57,7 @@ describe('an executor in trouble', () => {
   const recordsOf = ({ id }: { id: typeof install.id }) =>
     readJournal(`${held.root}.journal/${journalName({ order: id, attempt: 1 })}`)
 
-  it('takes an order over once, also where two sessions bring it at the same time', async () => {
+  it('journals an order only once when two sessions deliver it concurrently', async () => {
     const executor = executorOf()
     const signed = await sealAndSign(keys, install, SECRETS)
     await Promise.all([executor.submit(signed), executor.submit(signed)])
@@ -66,7 +66,7 @@ describe('an executor in trouble', () => {
     expect(await readHead(hostOf(held.root))).toMatchObject({ count: 1 })
   })
 
-  it('refuses an order that it cannot write down, with the reason, instead of ending the session over it', async () => {
+  it('refuses an order that it cannot journal, with the reason, instead of ending the session', async () => {
     const full = Object.assign(new Error('ENOSPC: no space left on device, write'), { code: 'ENOSPC' })
     const executor = executorOf({
       host: standIn(hostOf(held.root), { files: { write: () => Promise.reject(full) } }),
@@ -77,14 +77,14 @@ describe('an executor in trouble', () => {
     expect(executor.open()).toBe(0)
   })
 
-  it('writes a refusal down in one record: killed before it there is no order, which a restart would carry out', async () => {
+  it('journals a refusal as a single record, so that a crash cannot leave an order for a restart to execute', async () => {
     const executor = executorOf()
     await executor.submit(await sealAndSign(keys, { ...install, notAfter: 5 }, SECRETS))
     expect(recordsOf(install)).toMatchObject([{ type: 'REFUSED', code: 'order.expired' }])
     expect(executor.pending()).toMatchObject([{ state: 'refused' }])
   })
 
-  it('carries an order out that an earlier attempt to take it over left in its journal', async () => {
+  it('executes a resubmitted order that was journaled but never queued', async () => {
     const executor = executorOf()
     const signed = await sealAndSign(keys, install, SECRETS)
     const journal = openJournal(`${held.root}.journal`, { order: install.id, attempt: 1 })
@@ -95,7 +95,7 @@ describe('an executor in trouble', () => {
     expect(recordsOf(install).map(({ type }) => type)).toContain('DONE')
   })
 
-  it('tries again to start a step that systemd does not start, and says what is in the way', async () => {
+  it('retries when systemd fails to start a step, and reports the error', async () => {
     let refusals = 0
     const start: Launcher['start'] = (id, limit) => {
       if ((refusals += 1) > 7) return inProcess(id, limit)
@@ -112,7 +112,7 @@ describe('an executor in trouble', () => {
     })
   })
 
-  it('gives an order up in the end that cannot be started, with the reason', async () => {
+  it('eventually fails an order that cannot be started, with the reason', async () => {
     const never: Launcher = { ...launcher, start: () => Promise.reject(new Error('no bus')) }
     await executorOf({ launcher: never }).submit(await sealAndSign(keys, install, SECRETS))
     await ended('failed')
@@ -123,7 +123,7 @@ describe('an executor in trouble', () => {
     })
   })
 
-  it('keeps the order of arrival where the clock was set back in between', async () => {
+  it('preserves arrival order when the clock is set back between orders', async () => {
     const executor = executorOf({ launcher: { ...launcher, start: () => new Promise(() => undefined) } })
     vi.spyOn(Date, 'now').mockReturnValueOnce(2_000_000_000_000).mockReturnValue(1000)
     await executor.submit(await sealAndSign(keys, install, SECRETS))
@@ -134,7 +134,7 @@ describe('an executor in trouble', () => {
     ])
   })
 
-  it('goes on where somebody took the folder of the journals away', async () => {
+  it('keeps working after the journal directory is deleted', async () => {
     const executor = executorOf()
     rmSync(`${held.root}.journal`, { recursive: true })
     expect([executor.open(), executor.pending()]).toEqual([0, []])
@@ -143,7 +143,7 @@ describe('an executor in trouble', () => {
     expect(recordsOf(install).length).toBeGreaterThan(1)
   })
 
-  it('removes what an attempt had set aside and, killed after its end, did not remove', async () => {
+  it('removes rollback copies left by an attempt that was killed after it finished', async () => {
     const executor = executorOf()
     await executor.submit(await sealAndSign(keys, install, SECRETS))
     await ended('done')

@@ -73,8 +73,8 @@ const ends = (): readonly string[] =>
 const ended = (count: number): Promise<void> =>
   vi.waitFor(() => expect(ends()).toHaveLength(count), { timeout: 20_000 })
 
-describe('an executor', () => {
-  it('carries orders out in the order of their arrival, and answers for them until they are acknowledged', async () => {
+describe('createExecutor', () => {
+  it('executes orders in arrival order and keeps their results until acknowledged', async () => {
     const starts: AttemptId[] = []
     const executor = executorOf(launcher(starts))
     executor.start()
@@ -91,7 +91,7 @@ describe('an executor', () => {
     expect(await readHead(hostOf(now().root))).toMatchObject({ count: 2 })
   })
 
-  it('answers a known order with what is recorded, and does nothing twice', async () => {
+  it('answers a duplicate order with the recorded result and does not run it again', async () => {
     const starts: AttemptId[] = []
     const executor = executorOf(launcher(starts))
     const signed = await sealAndSign(keys, install, SECRETS)
@@ -102,7 +102,7 @@ describe('an executor', () => {
     expect(starts).toHaveLength(1)
   })
 
-  it('refuses for good and remembers it; an order that is not signed by the coordinator leaves no trace', async () => {
+  it('journals a refusal permanently, but records nothing for an order with an invalid signature', async () => {
     writeFileSync(
       `${now().root}/var/lib/drover/claim.json`,
       '{"cluster":"other","incarnation":1,"seed":"h-aaaaaaaaaaaaaaaa"}',
@@ -115,7 +115,7 @@ describe('an executor', () => {
     expect(executor.pending()).toMatchObject([{ order: install.id, state: 'refused', code: 'order.claim' }])
   })
 
-  it('goes on with what an earlier process left', async () => {
+  it('resumes orders left by an earlier process', async () => {
     const never: Launcher = { start: () => new Promise(() => undefined), isRunning: async () => false }
     const first = executorOf(never)
     await first.submit(await sealAndSign(keys, install, SECRETS))
@@ -127,7 +127,7 @@ describe('an executor', () => {
     expect(ends()).toEqual([`${install.id} done`])
   })
 
-  it('keeps an order that systemd did not tell of, and asks again', async () => {
+  it("keeps the order and retries when systemd fails to report the unit's state", async () => {
     const starts: AttemptId[] = []
     const works = launcher(starts)
     let asked = 0
@@ -146,7 +146,7 @@ describe('an executor', () => {
     expect(now().troubles[0]).toContain('systemctl show failed; trying again')
   })
 
-  it('starts a child again that ended without a result, and gives up in the end', async () => {
+  it('restarts a child that exited without a result, and eventually gives up', async () => {
     const starts: AttemptId[] = []
     let deaths = 0
     const executor = executorOf(launcher(starts, () => (deaths += 1) <= 2))
@@ -164,7 +164,7 @@ describe('an executor', () => {
     })
   })
 
-  it('names a journal that is broken and does not touch it', async () => {
+  it('reports a corrupt journal and leaves it unchanged', async () => {
     const first = executorOf(launcher([]))
     const signed = await sealAndSign(keys, install, SECRETS)
     await first.submit(signed)
@@ -181,7 +181,7 @@ describe('an executor', () => {
     ])
   })
 
-  it('tells what a step says of itself; opens secrets for the child alone: no token is in a journal or a report', async () => {
+  it('relays step progress, and keeps tokens out of journals and reports', async () => {
     const executor = executorOf(launcher([]))
     for (const kind of ['binary.install', 'k3s.config', 'k3s.start'] as const)
       await executor.submit(await sealAndSign(keys, orderOf(kind), SECRETS))

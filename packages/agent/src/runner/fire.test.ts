@@ -84,8 +84,8 @@ const ended = (count: number): Promise<void> =>
 const names = async (): Promise<readonly string[]> =>
   (await readSnapshots(hostOf(now().root))).map(({ name }) => name)
 
-describe('a firing', () => {
-  it('goes through the journal like an order, without the coordinator, and is answered for until that has it', async () => {
+describe('scheduled jobs in the executor', () => {
+  it('journals and runs a scheduled job without the coordinator, and keeps its result until acknowledged', async () => {
     const executor = executorOf()
     await executor.fire(firing())
     await ended(1)
@@ -100,7 +100,7 @@ describe('a firing', () => {
     expect(executor.pending()).toEqual([])
   })
 
-  it('takes what the host keeps its objects in now, whatever was ordered', async () => {
+  it('snapshots the datastore that the host uses now, not the one it used when the schedule was set', async () => {
     dropRoot(now().root)
     now().root = newRoot()
     mkdirSync(`${now().root}/etc/drover`)
@@ -111,7 +111,7 @@ describe('a firing', () => {
     expect(first).toMatchObject({ type: 'FIRED', kind: 'snapshot.take', params: { datastore: 'etcd' } })
   })
 
-  it('never happens twice, whatever became of it', async () => {
+  it('never runs the same scheduled job twice', async () => {
     const executor = executorOf()
     await Promise.all([executor.fire(firing()), executor.fire(firing())])
     await executor.fire(firing())
@@ -123,7 +123,7 @@ describe('a firing', () => {
     expect(now().starts).toHaveLength(1)
   })
 
-  it('waits for an order that is carried out, and orders wait for it', async () => {
+  it('runs scheduled jobs one at a time, in the same queue as orders', async () => {
     const gate = Promise.withResolvers<null>()
     const executor = executorOf(gate.promise)
     await executor.fire(firing())
@@ -135,7 +135,7 @@ describe('a firing', () => {
     expect(ends()).toEqual([`${ID} done`, `sched-six-${timeName(AT + 60_000)} done`])
   })
 
-  it('goes on after the agent was killed in the middle of it', async () => {
+  it('resumes a scheduled job after the agent is killed', async () => {
     const never = executorOf(new Promise(() => undefined))
     await never.fire(firing())
     await vi.waitFor(() => expect(now().starts).toHaveLength(1))
@@ -153,7 +153,7 @@ describe('a firing', () => {
       () =>
         writeFileSync(`${now().root}/etc/drover/policy.json`, '{"version":1,"deny_types":["snapshot.take"]}'),
     ],
-  ] as const)('is refused by %s, and said so', async (_name, code, forbid) => {
+  ] as const)('reports a scheduled job that is refused by %s', async (_name, code, forbid) => {
     forbid()
     const executor = executorOf()
     await executor.fire(firing())
@@ -162,7 +162,7 @@ describe('a firing', () => {
     expect(now().starts).toEqual([])
   })
 
-  it('is not of a host that has no claim, or was restored meanwhile', async () => {
+  it("fails a scheduled job if the host's claim is unreadable or the cluster was restored in the meantime", async () => {
     const gate = Promise.withResolvers<null>()
     await executorOf(gate.promise).fire(firing())
     writeFileSync(
@@ -178,7 +178,7 @@ describe('a firing', () => {
     })
   })
 
-  it('that failed is tried again as the next attempt, also by another process, until it is done', async () => {
+  it('retries a failed job as a new attempt until it succeeds, also across agent restarts', async () => {
     const claim = (incarnation: number): void =>
       writeFileSync(
         `${now().root}/var/lib/drover/claim.json`,
@@ -213,7 +213,7 @@ describe('a firing', () => {
     ])
   })
 
-  it('removes what it made by the step that deletes, and tries that again where it failed', async () => {
+  it('prunes scheduled snapshots with the delete step, and retries if that fails', async () => {
     const executor = executorOf()
     for (const minute of [0, 1]) await executor.fire(firing('sched', AT + minute * 60_000))
     await ended(2)
@@ -227,7 +227,7 @@ describe('a firing', () => {
     }
   })
 
-  it('is nothing that can come over the wire', async () => {
+  it("refuses an order from the network that uses a scheduled job's id", async () => {
     const executor = executorOf()
     const signed = await sealAndSign(keys, { ...orderOf('snapshot.take'), id: ID } as never, SECRETS)
     await executor.submit(signed)

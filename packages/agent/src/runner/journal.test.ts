@@ -34,14 +34,14 @@ beforeAll(() => {
 })
 afterAll(() => rmSync(held.folder, { recursive: true }))
 
-describe('the bytes of a journal', () => {
-  it('are length, crc32, type and JSON', () => {
+describe('journal encoding', () => {
+  it('encodes a record as length, crc32, type and JSON', () => {
     const bytes = encodeRecord({ type: 'ACKED' })
     expect(bytes.readUInt32BE(0)).toBe(3)
     expect([...bytes.subarray(8)]).toEqual([11, 0x7b, 0x7d])
   })
 
-  it('cut at any byte are the whole records before it, never an error', () => {
+  it('decodes a journal truncated at any byte to its complete records, without an error', () => {
     const ends = RECORDS.map(
       (_, index) => Buffer.concat(RECORDS.slice(0, index + 1).map(encodeRecord)).length,
     )
@@ -55,7 +55,7 @@ describe('the bytes of a journal', () => {
     }
   })
 
-  it('with any byte changed are never read as other records', () => {
+  it('never decodes a journal with a changed byte as different records', () => {
     const last = BYTES.length - encodeRecord({ type: 'ACKED' }).length
     for (let at = 0; at < BYTES.length; at += 1) {
       const changed = Buffer.from(BYTES)
@@ -66,7 +66,7 @@ describe('the bytes of a journal', () => {
     }
   })
 
-  it('with a record of an unknown type are refused', () => {
+  it('rejects a record of an unknown type', () => {
     const stranger = encodeRecord({ type: 'ACKED' })
     const whole = Buffer.concat([encodeRecord({ type: 'CHECKED', outcome: 'needed', said: '' }), stranger])
     const body = Buffer.from(whole.subarray(8, whole.length - stranger.length))
@@ -94,8 +94,8 @@ const crcOf = (bytes: Uint8Array): number => {
   return (crc ^ 0xffffffff) >>> 0
 }
 
-describe('a journal', () => {
-  it('keeps its records in a file for root alone, and tells the hook before and after each', () => {
+describe('journal files', () => {
+  it('stores records in a root-only file and calls the hook before and after each write', () => {
     const told: string[] = []
     const journal = openJournal(join(held.folder, 'one'), ID, (when, record) =>
       told.push(`${when} ${record.type}`),
@@ -108,7 +108,7 @@ describe('a journal', () => {
     expect(readJournal(journal.path)).toEqual(RECORDS.slice(0, 2))
   })
 
-  it('cuts a torn tail off when it is opened, and goes on behind the last whole record', () => {
+  it('truncates a torn write on open and appends after the last complete record', () => {
     const path = join(held.folder, journalName(ID))
     writeFileSync(path, BYTES.subarray(0, BYTES.length - 2))
     const journal = openJournal(held.folder, ID)
@@ -118,7 +118,7 @@ describe('a journal', () => {
     expect(readFileSync(path).equals(BYTES)).toBe(true)
   })
 
-  it('that is broken in the middle is refused and left as it is', () => {
+  it('rejects a journal that is corrupt in the middle and leaves it unchanged', () => {
     const path = join(held.folder, journalName(ID))
     const broken = Buffer.from(BYTES)
     broken[20] = (broken[20] ?? 0) ^ 1
@@ -128,7 +128,7 @@ describe('a journal', () => {
     expect(readFileSync(path).equals(broken)).toBe(true)
   })
 
-  it('that cannot be written says so as step.journal', () => {
+  it('throws step.journal when the journal cannot be written or read', () => {
     const path = join(held.folder, 'file')
     writeFileSync(path, '')
     expect(() => openJournal(path, ID)).toThrow(expect.objectContaining({ code: 'step.journal' }))
@@ -137,7 +137,7 @@ describe('a journal', () => {
     )
   })
 
-  it('is found by its name', () => {
+  it('parses the attempt from a journal file name and ignores other files', () => {
     expect(attemptOf(journalName(ID))).toEqual(ID)
     for (const name of [
       'ord-aaaaaaaaaaaaaaaa-0.jnl',
@@ -148,7 +148,7 @@ describe('a journal', () => {
       expect(attemptOf(name)).toBeNull()
   })
 
-  it('that cannot be opened leaves no file open: it is tried again for as long as a disk is full', () => {
+  it('does not leak a file descriptor when the journal cannot be opened', () => {
     const id = { order: ID.order, attempt: 77 }
     const path = `${held.folder}/${journalName(id)}`
     writeFileSync(path, '')

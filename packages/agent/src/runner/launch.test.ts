@@ -24,7 +24,7 @@ const hostWith = (ran: string[][], unit: UnitState, code = 0): Parameters<typeof
 })
 
 describe('createUnitLauncher', () => {
-  it('starts the child as a unit of its own, with a limit and the order as plain arguments', async () => {
+  it('starts the child as its own unit, with a time limit and the order as plain arguments', async () => {
     const ran: string[][] = []
     await createUnitLauncher(hostWith(ran, UNIT), ['/node', '/children.cjs']).start(ID, 61_500)
     const [command = []] = ran
@@ -40,7 +40,7 @@ describe('createUnitLauncher', () => {
     ])
   })
 
-  it('says what systemd says where it cannot', async () => {
+  it("includes systemd's error output when the start fails", async () => {
     await expect(createUnitLauncher(hostWith([], UNIT, 1), ['/node']).start(ID, 1)).rejects.toMatchObject({
       code: 'step.tool',
       evidence: 'refused',
@@ -55,7 +55,7 @@ describe('createUnitLauncher', () => {
     ['failed', false],
     ['refreshing', true],
     ['maintenance', true],
-  ])('a unit that is %s is running: %s', async (active, running) => {
+  ])('for a unit that is %s, isRunning returns %s', async (active, running) => {
     expect(await createUnitLauncher(hostWith([], { ...UNIT, active }), ['/node']).isRunning(ID)).toBe(running)
   })
 })

@@ -38,7 +38,7 @@ const mend = async (): Promise<unknown> => {
   return existsSync(`${held.root}${FILE}`) ? readFileSync(`${held.root}${FILE}`, 'utf8') : null
 }
 
-it('a damaged claim is what the last order made it that was carried out', async () => {
+it('rebuilds a corrupt claim from the last successful order that wrote one', async () => {
   const restored = { ...CLAIM, incarnation: 2 }
   const later = { ...CLAIM, incarnation: 3 }
   await had({ kind: 'k3s.config', params: { role: 'server', claim: CLAIM } }, 1)
@@ -52,7 +52,7 @@ it('a damaged claim is what the last order made it that was carried out', async 
   expect(held.said).toEqual([`${FILE} is damaged; it is written anew from this host's journals`])
 })
 
-it('one that no journal knows is left as it is, and told', async () => {
+it('logs and leaves a corrupt claim that no journal can rebuild', async () => {
   writeFileSync(`${held.root}${FILE}`, '')
   expect(await mend()).toBe('')
   expect(held.said).toEqual([expect.stringContaining('restore it from a backup')])

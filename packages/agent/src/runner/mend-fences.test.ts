@@ -32,7 +32,7 @@ const mend = (epoch = 0): Promise<void> =>
   })
 
 it.each(['', '{"epoch":4,"fen'])(
-  'fences that are damaged (%j) are read out of the journals',
+  'rebuilds a corrupt fences file (%j) from the journals',
   async (text) => {
     await had('ord-aaaaaaaaaaaaaaaa', { epoch: 3, fence: { resource: 'host/a', value: 12 } })
     await had('ord-bbbbbbbbbbbbbbbb', { epoch: 4, fence: { resource: 'host/a', value: 2 } })
@@ -46,7 +46,7 @@ it.each(['', '{"epoch":4,"fen'])(
   },
 )
 
-it('an order from before the last session is refused although no journal knows a later one', async () => {
+it("refuses an order from before the last session's epoch, even if no journal has a later one", async () => {
   writeFileSync(`${held.root}${FILE}`, '')
   await mend(7)
   const order = { ...orderOf('k3s.config'), epoch: 6 } as Order
@@ -56,7 +56,7 @@ it('an order from before the last session is refused although no journal knows a
   })
 })
 
-it('a damaged count of orders goes on higher than before, so that the host does not look rolled back', async () => {
+it('restarts a corrupt order count from a higher value, so that the host does not look rolled back', async () => {
   expect((await readHead(hostOf(held.root))).count).toBe(0)
   writeFileSync(`${held.root}/var/lib/drover/journal-head.json`, '{"count":')
   expect((await readHead(hostOf(held.root))).count).toBeGreaterThan(1_700_000_000)

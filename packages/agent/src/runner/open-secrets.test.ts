@@ -16,7 +16,7 @@ const open = (sealed: TypedOrder, secret = keys.seal.secret): Promise<unknown> =
   openSecrets(sealed, async () => secret)
 
 describe('openSecrets', () => {
-  it('opens what the step names', async () => {
+  it('decrypts the secrets that the step needs', async () => {
     const agent = await seal('agent-word', sealContextOf(order, 'agent-token'))
     expect(await open(withTokens(await seal('server-word'), agent))).toEqual({
       'server-token': 'server-word',
@@ -25,7 +25,7 @@ describe('openSecrets', () => {
     expect(await open(orderOf('k3s.start'))).toEqual({})
   })
 
-  it('refuses a secret that is missing, of another order, of another name, for another host, or no plain text', async () => {
+  it('rejects a secret that is missing, not plain text, or sealed for another order, name or host', async () => {
     const other = { ...sealContextOf(order, 'server-token'), orderId: 'ord-bbbbbbbbbbbbbbbb' }
     const cases = [
       '',

@@ -17,8 +17,8 @@ const RECEIVED = { type: 'RECEIVED', order: 'a', signature: 'b', at: 1 } as cons
 const REFUSED = { type: 'REFUSED', code: 'order.veto', message: 'm' } as const
 const ACKED = { type: 'ACKED' } as const
 
-describe('an order book', () => {
-  it('forgets the oldest acknowledged orders, and never one that is not', () => {
+describe('openJournalStore', () => {
+  it('removes the oldest acknowledged journals and never an unacknowledged one', () => {
     const book = openOrderBook(held.folder)
     for (const [index, letter] of ['a', 'b', 'c'].entries()) {
       book.append(id(letter), [RECEIVED, REFUSED, ACKED])
@@ -41,7 +41,7 @@ describe('an order book', () => {
     expect(book.find(id('a'))).toBeNull()
   })
 
-  it('reports every kind of end, and nothing for what has not ended', () => {
+  it('builds a report for each kind of result, and none for an unfinished order', () => {
     const book = openOrderBook(held.folder)
     book.append(id('a'), [RECEIVED])
     book.append(id('b'), [RECEIVED, { type: 'DONE', result: 1, recovered: true, elapsedMs: 5 }])
@@ -68,7 +68,7 @@ describe('an order book', () => {
     expect(reports[3]).toEqual({ ...id('d'), state: 'refused', code: 'order.veto', message: 'm' })
   })
 
-  it('takes progress for what it is: a hint that may be missing or torn', () => {
+  it('tolerates a missing or partly written progress file', () => {
     expect(readSaid(held.folder, id('a'))).toBeNull()
     writeFileSync(saidPath(held.folder, id('a')), '{"state":"prog')
     expect(readSaid(held.folder, id('a'))).toBeNull()

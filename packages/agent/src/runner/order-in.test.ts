@@ -18,8 +18,8 @@ const fired: Fired = {
   at: 1,
 }
 
-describe('orderIn', () => {
-  it('verifies the signature again, and knows the kind', async () => {
+describe('readJournaledOrder', () => {
+  it('verifies the signature again and rejects an unknown step kind', async () => {
     const signed = await sealAndSign(keys, orderOf('k3s.config'), {})
     const received = { type: 'RECEIVED', ...signed, at: 1 } as const
     expect(orderIn(id, received, keys.verify).kind).toBe('k3s.config')
@@ -32,7 +32,7 @@ describe('orderIn', () => {
     )
   })
 
-  it('reads a firing, and takes nothing else for one', () => {
+  it('reads a scheduled job, and rejects one with an unexpected kind, params or id', () => {
     expect(orderIn(firing, fired, keys.verify)).toMatchObject({
       id: firing.order,
       kind: 'snapshot.take',
@@ -48,7 +48,7 @@ describe('orderIn', () => {
     expect(() => orderIn(id, fired, keys.verify)).toThrow(kind)
   })
 
-  it('says what is no order', () => {
+  it('throws step.journal when the journal does not start with an order', () => {
     expect(() => orderIn(id, undefined, keys.verify)).toThrow(
       expect.objectContaining({ code: 'step.journal' }),
     )

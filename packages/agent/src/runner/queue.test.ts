@@ -28,8 +28,8 @@ const held = (fails = 0) => {
 }
 const eventually = (check: () => void): Promise<void> => vi.waitFor(check, { timeout: 5000, interval: 1 })
 
-describe('a queue of attempts', () => {
-  it('carries one out after the other, each once however often it is brought', async () => {
+describe('createAttemptQueue', () => {
+  it('executes attempts one at a time and ignores duplicates', async () => {
     const { queue, begun, endOne } = held()
     for (const one of [A, B, A, B]) queue.push(one)
     expect([begun, queue.size()]).toEqual([[A], 2])
@@ -42,13 +42,13 @@ describe('a queue of attempts', () => {
     expect(begun).toEqual([A, B])
   })
 
-  it('takes another attempt of the same order for another', () => {
+  it('treats two attempts of the same order as distinct', () => {
     const { queue } = held()
     for (const one of [A, id('a', 2)]) queue.push(one)
     expect(queue.size()).toBe(2)
   })
 
-  it('tries what could not be looked at again, before what came later', async () => {
+  it('retries an attempt whose execution rejected before starting later ones', async () => {
     const { queue, begun, waited, endOne } = held(2)
     for (const one of [A, B]) queue.push(one)
     await eventually(() => expect(begun).toEqual([A, A, A]))
@@ -57,7 +57,7 @@ describe('a queue of attempts', () => {
     await eventually(() => expect(begun).toEqual([A, A, A, B]))
   })
 
-  it('goes on with what comes after it was empty, and takes nothing up once it was stopped', async () => {
+  it('resumes after running empty, and starts nothing once stopped', async () => {
     const { queue, begun, endOne } = held()
     queue.push(A)
     endOne()

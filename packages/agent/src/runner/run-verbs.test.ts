@@ -35,19 +35,19 @@ const moduleWith = (verbs: Partial<StepModule<StepKind>>): StepModule<StepKind> 
   ...verbs,
 })
 
-describe('runVerbs', () => {
-  it('writes each verb down before the next', async () => {
+describe('runStepPhases', () => {
+  it('journals each phase before starting the next', async () => {
     const { types } = await run(await fresh('k3s.config'), {})
     expect(types).toEqual(['CHECKED', 'APPLYING', 'APPLIED', 'VERIFIED', 'DONE'])
   })
 
-  it('does nothing where nothing is needed', async () => {
+  it('skips apply when the check is already satisfied', async () => {
     const { types, end } = await run(await fresh('k3s.start'), {})
     expect(types).toEqual(['CHECKED', 'VERIFIED', 'DONE'])
     expect(end).toMatchObject({ recovered: false, result: { changed: [] } })
   })
 
-  it('asks the veto before each change, also in the middle, and then keeps its hands off', async () => {
+  it('checks the veto before every change, and makes no more changes once it appears mid-step', async () => {
     const root = await fresh('k3s.config')
     let asked = 0
     const denial = async (): Promise<Denial | null> =>
@@ -57,7 +57,7 @@ describe('runVerbs', () => {
     expect(types.slice(-3)).toEqual(['UNDOING', 'UNDONE', 'FAILED'])
   })
 
-  it('undoes what it did where it cannot be proved', async () => {
+  it('rolls back when verification fails', async () => {
     const root = await fresh('k3s.config')
     const before = pictureOf(root)
     const { end } = await run(root, {
@@ -71,7 +71,7 @@ describe('runVerbs', () => {
     expect(pictureOf(root)).toEqual(before)
   })
 
-  it('says that an undo failed, and why', async () => {
+  it('reports a failed undo with its reason', async () => {
     const module = moduleWith({
       verify: async () => {
         throw new Error('not so')
@@ -88,7 +88,7 @@ describe('runVerbs', () => {
     })
   })
 
-  it('calls a full disk by its name', async () => {
+  it('reports a full disk as step.space', async () => {
     const full = Object.assign(new Error('ENOSPC: no space left on device, write'), { code: 'ENOSPC' })
     const { end } = await run(await fresh('k3s.config'), {
       module: moduleWith({
@@ -100,7 +100,7 @@ describe('runVerbs', () => {
     expect(end).toMatchObject({ type: 'FAILED', code: 'step.space', undone: 'undone' })
   })
 
-  it('lets no secret of the order into journal or progress', async () => {
+  it("keeps the order's secrets out of the journal and progress reports", async () => {
     const said: Progress[] = []
     const module = moduleWith({
       apply: async (_host, context) => {
@@ -117,7 +117,7 @@ describe('runVerbs', () => {
       expect(`${text} ${JSON.stringify(said)}`).not.toContain(secret)
   })
 
-  it('changes nothing where the secrets cannot be opened', async () => {
+  it('changes nothing when the secrets cannot be decrypted', async () => {
     const root = await fresh('k3s.config')
     const before = pictureOf(root)
     const { end } = await run(root, { secrets: () => Promise.reject(new Error('no key')) })

@@ -8,7 +8,7 @@ import { createScheduler } from './scheduler.ts'
 
 const fresh = createModels()
 
-it('a corrupted snapshot is no longer reported once a step has run into it, until it is fetched again', async () => {
+it('stops reporting a corrupt snapshot once a step has failed on it, until it is fetched again', async () => {
   const root = await fresh('snapshot.delete')
   const host = hostOf(root)
   const names = async (): Promise<string[]> => (await readSnapshots(host)).map(({ name }) => name).toSorted()

@@ -172,8 +172,8 @@ afterEach(() => {
   dropRoot(current().root)
 })
 
-describe('a scheduler', () => {
-  it('fires what is due once, notes it, and goes on at the next planned time', async () => {
+describe('createScheduler', () => {
+  it('runs a due job once, records it, and runs the next at its scheduled time', async () => {
     schedules()
     scheduler().start()
     await eventually(() =>
@@ -184,7 +184,7 @@ describe('a scheduler', () => {
     expect(current().fired).toEqual(['sched six 11-21T12:00', 'sched six 11-21T18:00'])
   })
 
-  it('asks nobody while the file and the clock are as they were', async () => {
+  it('does not recompute due jobs until the file changes or a job is due', async () => {
     schedules()
     scheduler().start()
     await eventually(() => expect(current().fired).toHaveLength(1))
@@ -205,7 +205,7 @@ describe('a scheduler', () => {
     expect(current().asked).toBe(asked + 1)
   })
 
-  it('sees schedules that come, change and go', async () => {
+  it('picks up added, changed and removed schedules', async () => {
     scheduler().start()
     schedules({ cron: '30 12 * * *' })
     await eventually(() => expect(current().fired).toEqual(['sched six 11-21T12:30']))
@@ -226,7 +226,7 @@ describe('a scheduler', () => {
     expect(current().fired).toHaveLength(2)
   })
 
-  it('fires nothing twice where the clock goes back', async () => {
+  it('does not run a job twice when the clock goes back', async () => {
     schedules()
     scheduler().start()
     await eventually(() => expect(current().fired).toHaveLength(1))
@@ -241,7 +241,7 @@ describe('a scheduler', () => {
   it.each([
     ['until k3s is up, as after a boot', () => (k3sIs('active'), void (current().now += 10))],
     ['but not for good', () => void (current().now += 600_000)],
-  ])('puts a firing off %s', async (_name, then) => {
+  ])('defers a scheduled job %s', async (_name, then) => {
     k3sIs('inactive')
     schedules()
     scheduler().start()
@@ -254,7 +254,7 @@ describe('a scheduler', () => {
     await eventually(() => expect(current().fired).toEqual(['sched six 11-21T12:00']))
   })
 
-  it('tries a firing again that could not be written down', async () => {
+  it('retries a job that could not be journaled', async () => {
     schedules()
     current().fails = true
     scheduler().start()
@@ -265,7 +265,7 @@ describe('a scheduler', () => {
     await eventually(() => expect(current().fired).toEqual(['sched six 11-21T12:00']))
   })
 
-  it('tries what failed again, each time later, and no more once it is done', async () => {
+  it('retries a failed job with increasing delays until it succeeds', async () => {
     schedules()
     scheduler().start()
     await eventually(() => expect(current().fired).toEqual([NOON]))
@@ -286,7 +286,7 @@ describe('a scheduler', () => {
     expect([current().fired, current().read - read]).toEqual([[NOON, NOON, NOON, NOON, NOON], 0])
   })
 
-  it('tries what an earlier process left, after a pause of its own', async () => {
+  it('retries a failed job left by an earlier process, after waiting the full delay again', async () => {
     schedules()
     await writeFired(hostOf(current().root), { six: at('21T12:00') })
     current().tried[NOON] = { attempts: 2, failed: true }
@@ -305,7 +305,7 @@ describe('a scheduler', () => {
     await eventually(() => expect(current().fired).toEqual([NOON]))
   })
 
-  it('leaves what failed for the next planned time, and for good where the schedule went', async () => {
+  it('stops retrying a failed job when the next one is due or its schedule is removed', async () => {
     schedules()
     scheduler().start()
     await eventually(() => expect(current().fired).toEqual([NOON]))
@@ -320,7 +320,7 @@ describe('a scheduler', () => {
     expect(current().fired).toHaveLength(2)
   })
 
-  it('tries nothing again while k3s is coming up', async () => {
+  it('does not retry while k3s is starting', async () => {
     schedules()
     await writeFired(hostOf(current().root), { six: at('21T12:00') })
     current().tried[NOON] = { attempts: 1, failed: true }
@@ -343,14 +343,14 @@ describe('a scheduler', () => {
       () => (schedules(), writeFileSync(file(DROVER.claim), '{')),
       /claim\.json is damaged/,
     ],
-  ])('fires nothing of schedules that are %s', async (_name, prepare, said) => {
+  ])('runs no jobs when the schedules are %s', async (_name, prepare, said) => {
     prepare()
     scheduler().start()
     await eventually(() => expect(current().troubles[0]).toMatch(said))
     expect(current().asked).toBe(0)
   })
 
-  it('fires nothing on a host without a cluster', async () => {
+  it('runs no jobs on a host without a cluster', async () => {
     rmSync(file(DROVER.claim))
     schedules()
     scheduler().start()
@@ -358,7 +358,7 @@ describe('a scheduler', () => {
     expect(current()).toMatchObject({ asked: 0, fired: [], troubles: [] })
   })
 
-  it('goes on from now where the clock had been years ahead', async () => {
+  it('continues from the current time after the clock was years ahead', async () => {
     schedules()
     await writeFired(hostOf(current().root), { six: Date.parse('2038-01-19T00:00:00Z') })
     scheduler().start()
@@ -366,7 +366,7 @@ describe('a scheduler', () => {
     expect(current().fired).toEqual([])
   })
 
-  it('removes what is older than the good ones that stay, after a good firing', async () => {
+  it('after a successful job, prunes snapshots older than the retained consistent ones', async () => {
     schedules()
     await writeFired(hostOf(current().root), { six: at('21T12:00') })
     scheduler().start()
@@ -397,7 +397,7 @@ describe('a scheduler', () => {
     scheduler().ended(made)
     await eventually(() => expect(current().fired).toEqual(['prune six 11-20T00:00']))
   })
-  it('has what was kept around changes removed after any order, and not for the removal itself', async () => {
+  it('cleans up old pre-change snapshots after a successful order, but not after the cleanup job itself', async () => {
     for (const name of ['before-v1.35.1-k3s1-1', 'restored-2', 'restored-3', 'restored-4']) putSnapshot(name)
     const order: OrderReport = {
       order: OrderIdSchema.parse('ord-aaaaaaaaaaaaaaaa'),

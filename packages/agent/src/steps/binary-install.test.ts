@@ -24,7 +24,7 @@ describe('binary.install', () => {
     ['a web page', text('<html>sign in first</html>'), 'binary.unrunnable'],
     ['a k3s of another version', fakeBinary('v1.35.0+k3s1'), 'binary.unrunnable'],
     ['an empty file', new Uint8Array(), 'binary.unrunnable'],
-  ])('refuses %s even where its hash was ordered', async (_name, bytes, code) => {
+  ])('rejects %s even if its hash matches the order', async (_name, bytes, code) => {
     const root = await fresh('binary.install')
     const before = pictureOf(root)
     const end = await carryOut({
@@ -36,7 +36,7 @@ describe('binary.install', () => {
     expect(pictureOf(root)).toEqual(before)
   })
 
-  it('refuses another hash than the ordered one, and says both', async () => {
+  it('rejects a download with the wrong hash and reports both hashes', async () => {
     const root = await fresh('binary.install')
     const end = await carryOut({ root, order: order(), host: offering(root, text('something else')) })
     expect(end).toMatchObject({ type: 'FAILED', code: 'binary.hash', undone: 'undone' })
@@ -44,7 +44,7 @@ describe('binary.install', () => {
   })
 
   it.each([['release'], ['cache'], ['file']] as const)(
-    'says binary.origin where %s does not have it',
+    'fails with binary.origin when the file is missing from the %s origin',
     async (origin) => {
       const root = await fresh('binary.install')
       const host = createFakeHost({ root, origin: () => null })
@@ -56,7 +56,7 @@ describe('binary.install', () => {
     },
   )
 
-  it('has k3s unpack itself ahead, but not beside one that ran already', async () => {
+  it('unpacks k3s in advance with kubectl only on the first install', async () => {
     const root = await fresh('binary.install')
     const asked: string[] = []
     const offered = offering(root, fakeBinary('v1.36.2+k3s1'))
@@ -77,7 +77,7 @@ describe('binary.install', () => {
     expect(asked).toEqual(['version --client'])
   })
 
-  it('takes any file of the import folder that has the hash', async () => {
+  it('uses any file in the import directory that has the right hash', async () => {
     const root = await fresh('binary.install')
     mkdirSync(`${root}/var/lib/drover/import`)
     writeFileSync(`${root}/var/lib/drover/import/other`, 'other')
@@ -91,7 +91,7 @@ describe('binary.install', () => {
     expect(brought?.mode).toBe(0o100644)
   })
 
-  it('takes away what it had fetched where its time is over in the middle of an image', async () => {
+  it('removes partial downloads after a timeout in the middle of an image', async () => {
     const root = await fresh('binary.install')
     const before = pictureOf(root)
     const incoming = `${root}/var/lib/rancher/k3s/agent/images/.k3s-airgap-images-amd64.tar.zst.drover-incoming`
@@ -114,7 +114,7 @@ describe('binary.install', () => {
     expect(pictureOf(root)).toEqual(before)
   })
 
-  it('leaves a k3s alone that it did not install, unless it is the very same file', async () => {
+  it('refuses to replace a k3s that Drover did not install, unless it is the identical file', async () => {
     const root = await fresh('binary.install')
     writeFileSync(`${root}/usr/local/bin/k3s`, fakeBinary('v1.30.0+k3s1'), { mode: 0o755 })
     expect(await carryOut({ root, order: order() })).toMatchObject({
@@ -129,7 +129,7 @@ describe('binary.install', () => {
     })
   })
 
-  it("does not touch a unit of somebody else's k3s", async () => {
+  it('refuses a host with a k3s unit that Drover did not install', async () => {
     const root = await fresh('binary.install')
     writeFileSync(
       `${root}/etc/systemd/system/k3s.service`,
@@ -138,7 +138,7 @@ describe('binary.install', () => {
     expect(await carryOut({ root, order: order() })).toMatchObject({ type: 'FAILED', code: 'k3s.foreign' })
   })
 
-  it("links only names that the host's people do not use", async () => {
+  it("does not replace the host's own kubectl with a link", async () => {
     const root = await fresh('binary.install')
     writeFileSync(`${root}/usr/local/bin/kubectl`, 'mine', { mode: 0o755 })
     await carryOut({ root, order: order() })
@@ -150,7 +150,7 @@ describe('binary.install', () => {
     expect(installed.links).toEqual(['/usr/local/bin/crictl', '/usr/local/bin/ctr'])
   })
 
-  it('keeps the version before an upgrade', async () => {
+  it('keeps the previous binary on upgrade', async () => {
     const root = await fresh('k3s.config')
     const next = fakeBinary('v1.36.3+k3s1')
     const end = await carryOut({
@@ -164,7 +164,7 @@ describe('binary.install', () => {
     )
   })
 
-  it('leaves a k3s that has been started as it is until its turn: nothing else starts the new one', async () => {
+  it('stages an upgrade without replacing a started k3s until k3s.start runs, even across a reboot', async () => {
     const root = await fresh('snapshot.delete')
     const next = fakeBinary('v1.36.3+k3s1')
     const running = (): string => readFileSync(`${root}/usr/local/bin/k3s`, 'utf8')
@@ -191,7 +191,7 @@ describe('binary.install', () => {
     expect(await facts()).toMatchObject({ k3s: { current: true, runs: 'v1.36.3+k3s1' } })
   })
 
-  it('begins nothing where the disk is full', async () => {
+  it('changes nothing when the disk is full', async () => {
     const root = await fresh('binary.install')
     const host = standIn(hostOf(root), { files: { freeBytes: async () => 10_000_000 } })
     expect(await carryOut({ root, order: order(), host })).toMatchObject({

@@ -46,7 +46,7 @@ const applyWith = async (host: HostWriter, params: Partial<StepParams<'etcd.prom
 }
 
 describe('etcd.promote', () => {
-  it('waits for the learner, is refused while it is not in sync, and gives it its vote once', async () => {
+  it('waits for the learner to appear and catch up, then promotes it once', async () => {
     const root = await fresh('etcd.promote')
     const { end, said } = await applyWith(hostOf(root))
     expect(end).toEqual({ id: JOINER.id, promoted: true })
@@ -58,7 +58,7 @@ describe('etcd.promote', () => {
     expect(ledgerOf(root).filter((line) => line.startsWith('promote'))).toEqual(['promote two-f4edddc2'])
   })
 
-  it('tells the id of the member and how many vote', async () => {
+  it('returns the member id and the number of voters', async () => {
     const root = await fresh('etcd.promote')
     expect(await carryOut({ root, order: order() })).toMatchObject({
       type: 'DONE',
@@ -66,7 +66,7 @@ describe('etcd.promote', () => {
     })
   })
 
-  it('is done where k3s itself was faster', async () => {
+  it('succeeds without promoting when k3s has already promoted the learner', async () => {
     const root = await fresh('etcd.promote')
     changeEtcd(root, (etcd) => etcd.members.push({ ...JOINER, learner: false }))
     expect(await carryOut({ root, order: order() })).toMatchObject({
@@ -127,7 +127,7 @@ describe('etcd.promote', () => {
   ]
 
   it.each(REFUSING)(
-    'is refused by a host that $by, and nothing is asked of etcd',
+    'refuses without asking etcd to promote on a host that $by',
     async ({ change, params = {}, code, message }) => {
       const root = await fresh('etcd.promote')
       change?.(root)
@@ -141,7 +141,7 @@ describe('etcd.promote', () => {
     },
   )
 
-  it('never gives a vote to the learner of another Node, and gives up after six minutes', async () => {
+  it("never promotes another node's learner, and times out after six minutes", async () => {
     const root = await fresh('etcd.promote')
     changeEtcd(root, (etcd) =>
       Object.assign(etcd, {
@@ -159,7 +159,7 @@ describe('etcd.promote', () => {
     expect(readWorld(root).etcd?.members.at(-1)).toMatchObject({ learner: true })
   })
 
-  it('gives up on a learner that its peers have not heard for a minute, so that it can be removed', async () => {
+  it('fails when the learner is unreachable for a minute, so that it can be removed', async () => {
     const root = await fresh('etcd.promote')
     changeEtcd(root, (etcd) => Object.assign(etcd, { coming: null, members: [...etcd.members, LEARNER] }))
     const promote: HostWriter['etcd']['promote'] = async () => null
@@ -175,7 +175,7 @@ describe('etcd.promote', () => {
     ])
   })
 
-  it('says what etcd says where it refuses for another reason, and that it is silent where it is', async () => {
+  it("reports etcd's error message, or its lack of response, as progress", async () => {
     const root = await fresh('etcd.promote')
     changeEtcd(root, (etcd) => etcd.members.push(LEARNER))
     const answers = [
@@ -194,7 +194,7 @@ describe('etcd.promote', () => {
     ])
   })
 
-  it('goes on where the member list is silent for a while', async () => {
+  it('keeps trying while the member list is temporarily unavailable', async () => {
     const root = await fresh('etcd.promote')
     let silent = 3
     const host = hostOf(root, ({ url }) =>
@@ -205,7 +205,7 @@ describe('etcd.promote', () => {
     expect(said[0]).toBe("etcd on this host isn't listing its members")
   })
 
-  it('does not promote again where it was killed between the vote and its record', async () => {
+  it('does not promote again after a crash between the promotion and its journal record', async () => {
     const root = await fresh('etcd.promote')
     const promote: HostWriter['etcd']['promote'] = async (id) =>
       (await hostOf(root).etcd.promote(id))?.status === 200 ? Promise.reject(new Error('cut')) : null

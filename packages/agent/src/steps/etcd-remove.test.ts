@@ -23,7 +23,7 @@ const asLearner = (etcd: SimEtcd): void =>
   void (etcd.members = etcd.members.map((one) => (one.id === JOINER.id ? { ...one, learner: true } : one)))
 
 describe('etcd.remove', () => {
-  it('takes the member of the other server out, once, and tells how many vote', async () => {
+  it("removes another server's member once and returns the number of voters", async () => {
     const root = await fresh('etcd.remove')
     expect(await carryOut({ root, order: order() })).toMatchObject({ type: 'DONE', result: { voters: 1 } })
     expect(await carryOut({ root, order: order({}, 1) })).toMatchObject({
@@ -33,14 +33,14 @@ describe('etcd.remove', () => {
     expect(removals(root)).toEqual(['remove two-f4edddc2'])
   })
 
-  it('takes a learner out by an order for learners', async () => {
+  it('removes a learner when the order is restricted to learners', async () => {
     const root = await fresh('etcd.remove')
     changeEtcd(root, asLearner)
     expect(await carryOut({ root, order: order({ only: 'learner' }) })).toMatchObject({ type: 'DONE' })
     expect(removals(root)).toEqual(['remove two-f4edddc2'])
   })
 
-  it('asks again while etcd refuses for the moment', async () => {
+  it('retries while etcd temporarily refuses', async () => {
     const root = await fresh('etcd.remove')
     let refusals = 2
     const remove = async (id: string) =>
@@ -109,7 +109,7 @@ describe('etcd.remove', () => {
   ]
 
   it.each(REFUSING)(
-    'is refused where $where, and nothing is asked of etcd',
+    'refuses without asking etcd to remove anything when $where',
     async ({ change, params = {}, code, message }) => {
       const root = await fresh('etcd.remove')
       change?.(root)

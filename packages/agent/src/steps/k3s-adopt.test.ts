@@ -14,7 +14,7 @@ const K3S = '/etc/rancher/k3s'
 const OWN_TOKEN = '/var/lib/rancher/k3s/server/token'
 
 describe('k3s.adopt', () => {
-  it('moves all settings into files of ours, keeps the old ones, and starts nothing', async () => {
+  it("moves all settings into Drover's files, backs up the originals, and restarts nothing", async () => {
     const root = await fresh('k3s.adopt')
     const read = (path: string): string => readFileSync(`${root}${path}`, 'utf8')
     const before = ledgerOf(root)
@@ -35,7 +35,7 @@ describe('k3s.adopt', () => {
     ])
   })
 
-  it('renames data that a restore set aside before a release, so the next restore keeps the current data', async () => {
+  it('renames rollback copies left from before a release, so that the next restore keeps the current data', async () => {
     const root = await fresh('k3s.adopt')
     const server = `${root}/var/lib/rancher/k3s/server`
     mkdirSync(`${server}/db.before-2`)
@@ -52,7 +52,7 @@ describe('k3s.adopt', () => {
     expect(existsSync(`${root}${K3S}/config.yaml.d/60-adopted.yaml`)).toBe(false)
   })
 
-  it('gives another server the tokens of the first, where they are its own', async () => {
+  it("gives another server the first server's tokens only if its own server token matches", async () => {
     const root = await fresh('k3s.adopt')
     const before = pictureOf(root)
     const other = { tells: false, ca: 'b'.repeat(64) }
@@ -90,7 +90,7 @@ describe('k3s.adopt', () => {
       (root) => writeFileSync(`${root}/etc/systemd/system/k3s-agent.service`, ''),
       {},
     ],
-  ])('leaves a host alone that has %s', async (_what, change, params) => {
+  ])('refuses to adopt and changes nothing on a host with %s', async (_what, change, params) => {
     const root = await fresh('k3s.adopt')
     change(root)
     const before = pictureOf(root)

@@ -14,7 +14,7 @@ const order = (change: Partial<StepParams<'k3s.config'>> = {}, place = 0): Typed
   ({ ...orderOf('k3s.config', place), params: { ...P, ...change } }) as TypedOrder
 
 describe('k3s.config', () => {
-  it('keeps tokens in files for root alone', async () => {
+  it('stores tokens in root-only files', async () => {
     const root = await fresh('k3s.start')
     for (const name of ['server', 'agent'] as const) {
       const path = `${root}/etc/rancher/k3s/drover-${name}-token`
@@ -23,7 +23,7 @@ describe('k3s.config', () => {
     }
   })
 
-  it('has containerd pull images through the proxies of the host, as long as there are any', async () => {
+  it("configures containerd to use the host's proxies, and removes the setting when there are none", async () => {
     const root = await fresh('k3s.config')
     const path = `${root}/etc/systemd/system/k3s.service.env`
     const proxies = {
@@ -42,7 +42,7 @@ describe('k3s.config', () => {
     expect(readFileSync(path, 'utf8')).not.toContain('PROXY')
   })
 
-  it('leaves an environment that somebody else gives k3s alone', async () => {
+  it('does not modify a k3s environment file that Drover did not write', async () => {
     const root = await fresh('k3s.config')
     const path = `${root}/etc/systemd/system/k3s.service.env`
     writeFileSync(path, 'HTTPS_PROXY=http://mine.example:3128\n')
@@ -55,7 +55,7 @@ describe('k3s.config', () => {
     ['/etc/systemd/system/k3s.service', '[Service]\n'],
     ['/etc/systemd/system/k3s-agent.service', '[Service]\n'],
     ['/usr/local/bin/k3s-uninstall.sh', '#!/bin/sh\nset -x\n'],
-  ])('leaves a foreign %s alone', async (path, text) => {
+  ])('refuses to overwrite a %s that Drover did not write', async (path, text) => {
     const root = await fresh('k3s.config')
     writeFileSync(`${root}${path}`, text)
     expect(await carryOut({ root, order: order() })).toMatchObject({
@@ -66,7 +66,7 @@ describe('k3s.config', () => {
     expect(readFileSync(`${root}${path}`, 'utf8')).toBe(text)
   })
 
-  it('needs a binary that Drover installed', async () => {
+  it('requires a k3s binary that Drover installed', async () => {
     const root = await fresh('k3s.config')
     rmSync(`${root}/var/lib/drover/k3s-installed.json`)
     expect(await carryOut({ root, order: order() })).toMatchObject({ type: 'FAILED', code: 'k3s.foreign' })
@@ -76,7 +76,7 @@ describe('k3s.config', () => {
     ['another cluster', { ...P.claim, cluster: ClusterNameSchema.parse('other') }],
     ['a later incarnation', { ...P.claim, incarnation: 7 }],
     ['another seed', { ...P.claim, seed: 'h-bbbbbbbbbbbbbbbb' }],
-  ])('refuses to break a promise to %s', async (_name, claim) => {
+  ])("refuses an order when the host's claim names %s", async (_name, claim) => {
     const root = await fresh('k3s.config')
     writeFileSync(`${root}/var/lib/drover/claim.json`, JSON.stringify(claim))
     expect(await carryOut({ root, order: order() })).toMatchObject({
@@ -86,7 +86,7 @@ describe('k3s.config', () => {
     })
   })
 
-  it('takes another first server for its incarnation: itself only where k3s has run here', async () => {
+  it('accepts a new first server within an incarnation, but becomes it only if k3s has already run here', async () => {
     const other = { ...P.claim, seed: HostIdSchema.parse('h-bbbbbbbbbbbbbbbb') }
     const claimed = async (
       start: 'k3s.config' | 'k3s.start',
@@ -103,7 +103,7 @@ describe('k3s.config', () => {
     expect(await claimed('k3s.start', other, P.claim)).toMatchObject({ type: 'DONE' })
   })
 
-  it('refuses a damaged claim, and takes the next incarnation', async () => {
+  it('accepts the next incarnation and refuses a corrupt claim', async () => {
     const root = await fresh('k3s.start')
     const next = await carryOut({ root, order: order({ claim: { ...P.claim, incarnation: 2 } }, 1) })
     expect(next).toMatchObject({ type: 'DONE', result: { changed: ['/var/lib/drover/claim.json'] } })
@@ -122,7 +122,7 @@ describe('k3s.config', () => {
     })
   })
 
-  it("mends its own files, writes what changed only, and keeps people's files", async () => {
+  it("repairs its own files, writes only those that changed, and keeps the user's files", async () => {
     const root = await fresh('k3s.start')
     mkdirSync(`${root}/etc/rancher/k3s/config.yaml.d`, { recursive: true })
     writeFileSync(`${root}/etc/rancher/k3s/config.yaml`, 'debug: true\n')
@@ -135,7 +135,7 @@ describe('k3s.config', () => {
     expect(readFileSync(`${root}/etc/rancher/k3s/config.yaml`, 'utf8')).toBe('debug: true\n')
   })
 
-  it('puts back byte for byte what it replaced', async () => {
+  it('restores replaced files byte for byte on failure', async () => {
     const root = await fresh('k3s.start')
     const before = pictureOf(root)
     const host = wrapChanges(hostOf(root), async (name, what, go) => {
@@ -147,7 +147,7 @@ describe('k3s.config', () => {
     expect(pictureOf(root)).toEqual(before)
   })
 
-  it('with other labels needs no restart, also where an older Drover agent started k3s', async () => {
+  it('needs no restart for a label change, even if an older Drover agent started k3s', async () => {
     const root = await fresh('node.label')
     const host = hostOf(root)
     const path = `${root}/var/lib/drover/k3s-started.json`

@@ -71,7 +71,7 @@ it('reports damage that before-drover cannot repair', async () => {
   expect(config).not.toHaveProperty('repairable')
 })
 
-it('reads the facts of a host that has a folder where a drop-in could be', async () => {
+it('reads the config facts when a directory is named like a drop-in file', async () => {
   const root = await fresh(KIND)
   mkdirSync(`${root}/etc/systemd/system/k3s.service.d/old.conf`, { recursive: true })
   mkdirSync(`${root}${K3S.dropIns}/70-old.yaml`)

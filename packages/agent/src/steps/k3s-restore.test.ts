@@ -23,7 +23,7 @@ const enabled = async (root: string): Promise<string> => {
 }
 
 describe('k3s.restore', () => {
-  it('puts the snapshot in its place alone, keeps the state before and promises the new incarnation', async () => {
+  it('replaces the datastore with the snapshot, keeps the old data, and records the new incarnation', async () => {
     const root = await fresh('k3s.restore')
     const before = readFileSync(`${root}${SERVER}/db/state.db`)
     const end = await carryOut({ root, order: order() })
@@ -38,7 +38,7 @@ describe('k3s.restore', () => {
     expect(await enabled(root)).toBe('inactive false')
   })
 
-  it("has k3s take the snapshot's CAs, and leaves what is somebody's own", async () => {
+  it("moves k3s's CA files away so that it uses the snapshot's, and leaves the user's own files", async () => {
     const root = await fresh('k3s.restore')
     mkdirSync(`${root}${SERVER}/tls`, { recursive: true })
     writeFileSync(`${root}${SERVER}/tls/server-ca.crt`, 'the CA')
@@ -105,7 +105,7 @@ describe('k3s.restore', () => {
       { seed: HostIdSchema.parse('h-bbbbbbbbbbbbbbbb') },
       'k3s.seed',
     ],
-  ])('touches nothing where %s', async (...[, harm, change, code]) => {
+  ])('refuses the snapshot and changes nothing when %s', async (...[, harm, change, code]) => {
     const root = await fresh('k3s.restore')
     harm(root)
     const ledger = ledgerOf(root)
@@ -118,7 +118,7 @@ describe('k3s.restore', () => {
     expect(await enabled(root)).toBe('active true')
   })
 
-  it('asks for space before it stops anything', async () => {
+  it('checks free space before stopping k3s', async () => {
     const root = await fresh('k3s.restore')
     expect(
       await carryOut({
@@ -130,7 +130,7 @@ describe('k3s.restore', () => {
     expect(await enabled(root)).toBe('active true')
   })
 
-  it('does not stop k3s for a copy that does not fit after all', async () => {
+  it('does not stop k3s when the disk fills up while the snapshot is being copied', async () => {
     const root = await fresh('k3s.restore')
     const host = wrapChanges(hostOf(root), async (name, _what, go) => {
       if (name === 'files.copy') throw Object.assign(new Error('no space left on device'), { code: 'ENOSPC' })
@@ -142,7 +142,7 @@ describe('k3s.restore', () => {
     expect(existsSync(`${root}${SERVER}/db.restoring-2`)).toBe(false)
   })
 
-  it("does not stop k3s for a copy that doesn't match what was read", async () => {
+  it("does not stop k3s when the staged copy does not match the snapshot's hash", async () => {
     const root = await fresh('k3s.restore')
     const host = wrapChanges(hostOf(root), async (name, _what, go) => {
       const result = await go()
@@ -159,7 +159,7 @@ describe('k3s.restore', () => {
     expect([ledgerOf(root), existsSync(`${root}${SERVER}/db.restoring-2`)]).toEqual([ledger, false])
   })
 
-  it('does not start by itself after a power cut, on no datastore or on half of one', async () => {
+  it('keeps k3s from starting on a missing or partial datastore after a power cut', async () => {
     const root = await fresh('k3s.restore')
     const host = wrapChanges(hostOf(root), async (name, what, go) => {
       const result = await go()

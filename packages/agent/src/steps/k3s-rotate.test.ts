@@ -56,11 +56,11 @@ const putCas = async (root: string): Promise<void> => {
   writeFileSync(`${tls}/service.key`, 'the old key\n')
 }
 
-describe('k3s.rotate of the CA', () => {
+describe('k3s.rotate for CAs', () => {
   const ca = { ...order, params: { ...order.params, what: 'ca' } } as typeof order
   const next = `${K3S.data}/server/drover-next-ca`
 
-  it('has k3s take new ones, the same again after a kill, and forgets their keys', async () => {
+  it('submits new CAs to k3s, reuses the same ones after a crash, and then deletes the staged keys', async () => {
     const root = await fresh('k3s.rotate')
     await putCas(root)
     const given: string[] = []
@@ -85,7 +85,7 @@ describe('k3s.rotate of the CA', () => {
 })
 
 describe('k3s.rotate', () => {
-  it('gives the datastore the new token by the old one, then the host, whose snapshots still open', async () => {
+  it("rotates the datastore's token using the old one, updates the host, and remembers the old fingerprint for snapshots", async () => {
     const root = await fresh('k3s.rotate')
     putList(root, OLD)
     const asked: (SharedChange & { list: string })[] = []
@@ -98,7 +98,7 @@ describe('k3s.rotate', () => {
     expect(mark).toEqual({ held: { 'server-token': 1 }, earlier: [expect.stringMatching(/^[0-9a-f]{12}$/)] })
   })
 
-  it('has k3s change its keys once all servers have taken the last change, and waits until it is done', async () => {
+  it('starts re-encryption once all servers have picked up the last key change, and waits for it to finish', async () => {
     const root = await fresh('k3s.rotate')
     const states = [
       { stage: 'rotate' },
@@ -124,7 +124,7 @@ describe('k3s.rotate', () => {
     expect(textOf(root, '/var/lib/drover/k3s-held.json')).toContain('"encryption-keys":6')
   })
 
-  it('goes on where a power cut has left the datastore with the new token and k3s with the old one', async () => {
+  it('recovers when a power cut left the datastore with the new token and k3s with the old one', async () => {
     const root = await fresh('k3s.rotate')
     putList(root, 'the-new-one')
     const newer = `${K3S.data}/server/cred/passwd newer than datastore and could cause a cluster outage.`

@@ -31,7 +31,7 @@ const withBootstrapFiles = async (): Promise<string> => {
 }
 
 describe('k3s.set-aside', () => {
-  it('stops k3s for good, keeps its data aside and promises the new incarnation, in which it never was a member', async () => {
+  it('stops and disables k3s, keeps its data as a rollback copy, and records the new incarnation', async () => {
     const root = await fresh('k3s.set-aside')
     expect(existsSync(`${root}${SERVER}/db/etcd/member`)).toBe(true)
     expect(await carryOut({ root, order: order() })).toMatchObject({
@@ -73,7 +73,7 @@ describe('k3s.set-aside', () => {
       {},
       'order.claim',
     ],
-  ])('touches nothing where %s', async (...[, harm, change, code]) => {
+  ])('refuses and changes nothing when %s', async (...[, harm, change, code]) => {
     const root = await fresh('k3s.set-aside')
     harm(root)
     const ledger = ledgerOf(root)
@@ -85,7 +85,7 @@ describe('k3s.set-aside', () => {
     expect([ledgerOf(root), await standing(root)]).toEqual([ledger, 'active true'])
   })
 
-  it('keeps the CAs and keys with the data: k3s joins with none that are newer than the snapshot', async () => {
+  it('moves the CAs and keys away with the data, so that k3s rejoins with none newer than the snapshot', async () => {
     const root = await withBootstrapFiles()
     expect(await carryOut({ root, order: order() })).toMatchObject({ type: 'DONE' })
     expect(LATER.filter((file) => existsSync(`${root}${SERVER}/${file}`))).toEqual([])
@@ -94,7 +94,7 @@ describe('k3s.set-aside', () => {
     ).toEqual(LATER)
   })
 
-  it('gives the member back as it was where it fails', async () => {
+  it("restores the server's data and restarts it when the step fails", async () => {
     const root = await withBootstrapFiles()
     const host = wrapChanges(hostOf(root), async (name, what, go) => {
       if (name === 'files.write' && what.includes('claim') && !existsSync(`${root}${SERVER}/db`))
@@ -112,7 +112,7 @@ describe('k3s.set-aside', () => {
     expect(await standing(root)).toBe('active true')
   })
 
-  it('does not start by itself after a power cut, and goes on', async () => {
+  it('keeps k3s from starting after a power cut, and resumes the step', async () => {
     const root = await fresh('k3s.set-aside')
     const host = wrapChanges(hostOf(root), async (name, what, go) => {
       const result = await go()

@@ -28,7 +28,7 @@ describe('k3s.start', () => {
   it.each([
     ['is of another incarnation', { incarnation: 2 }, 'order.claim'],
     ['would initialise although the order says that it joins', { initialises: false }, 'k3s.seed'],
-  ] as const)('refuses to start what %s', async (_name, change, code) => {
+  ] as const)('refuses to start a k3s that %s', async (_name, change, code) => {
     const root = await fresh('k3s.start')
     expect(await carryOut({ root, order: order(change) })).toMatchObject({
       type: 'FAILED',
@@ -38,7 +38,7 @@ describe('k3s.start', () => {
     expect(ledgerOf(root)).toEqual([])
   })
 
-  it('refuses to initialise on a host that is not the seed of its claim', async () => {
+  it('refuses to initialise a cluster on a host that is not the first server in its claim', async () => {
     const root = await fresh('k3s.start')
     writeFileSync(
       `${root}/var/lib/drover/claim.json`,
@@ -48,7 +48,7 @@ describe('k3s.start', () => {
     expect(HOST).not.toBe('h-bbbbbbbbbbbbbbbb')
   })
 
-  it('refuses an order to initialise where the settings name a server to join', async () => {
+  it('refuses an order to initialise when the settings name a server to join', async () => {
     const root = await fresh('k3s.start')
     drop(root, 'server: "https://10.0.0.12:6443"\n')
     expect(await carryOut({ root, order: order() })).toMatchObject({ type: 'FAILED', code: 'k3s.seed' })
@@ -56,7 +56,7 @@ describe('k3s.start', () => {
     expect(ledgerOf(root)).toEqual(['start server'])
   })
 
-  it('refuses to make a second cluster where the first one ran here and its data is gone; with a peer in its settings it joins', async () => {
+  it('refuses to create a second cluster after the data was lost, but joins if a peer is configured', async () => {
     const root = await fresh('k3s.start')
     writeFileSync(`${root}/var/lib/drover/k3s-was-active`, '')
     expect(await carryOut({ root, order: order() })).toMatchObject({
@@ -69,7 +69,7 @@ describe('k3s.start', () => {
     expect(ledgerOf(root)).toEqual(['start server'])
   })
 
-  it('refuses to start a seed that has its etcd but no CAs, unless it can get them from another server', async () => {
+  it('refuses to start a first server that has etcd data but no CAs, unless it can get them from another server', async () => {
     const root = await fresh('k3s.start')
     mkdirSync(`${root}/var/lib/rancher/k3s/server/db/etcd/member`, { recursive: true })
     expect(await carryOut({ root, order: order() })).toMatchObject({
@@ -82,7 +82,7 @@ describe('k3s.start', () => {
     expect(await carryOut({ root, order: order({}, 1) })).toMatchObject({ type: 'DONE' })
   })
 
-  it('lets a seed that has data go on whichever server its settings name', async () => {
+  it('starts a first server that has data, even if its settings name another server', async () => {
     const root = await fresh('k3s.start')
     drop(root, JOIN)
     mkdirSync(`${root}/var/lib/rancher/k3s/server/db/etcd/member`, { recursive: true })
@@ -90,7 +90,7 @@ describe('k3s.start', () => {
     expect(ledgerOf(root)).toEqual(['start server'])
   })
 
-  it('does not restart what runs because of another server in its settings, but for any other change', async () => {
+  it('restarts k3s for any settings change except the server URL', async () => {
     const root = await fresh('k3s.start')
     drop(root, JOIN)
     await carryOut({ root, order: order({ initialises: false }, 1) })
@@ -113,7 +113,7 @@ describe('k3s.start', () => {
     })
   })
 
-  it('names the port that something else holds, before anything is started', async () => {
+  it('reports a port that another process uses, before starting anything', async () => {
     const root = await fresh('k3s.start')
     const row =
       '   0: 0100007F:192B 00000000:0000 0A 00000000:00000000 00:00000000 00000000     0        0 1 1 0 100 0 0 10 0'
@@ -133,7 +133,7 @@ describe('k3s.start', () => {
       fatal('failed to validate server configuration: critical configuration value mismatch between servers'),
     ],
     ['k3s.unreached', fatal('failed to get CA certs: dial tcp 10.0.0.9:6443: connect: no route to host')],
-  ])("fails with %s and k3s's own words, stops it and disables it", async (code, line) => {
+  ])("fails with %s and k3s's log line, then stops and disables k3s", async (code, line) => {
     const root = await fresh('k3s.start')
     setStartFault(root, line)
     const end = await carryOut({ root, order: order() })
@@ -143,7 +143,7 @@ describe('k3s.start', () => {
     expect(existsSync(`${root}/var/lib/drover/k3s-started.json`)).toBe(false)
   })
 
-  it('cures a first start that was cut short: sets the empty data aside, once, and starts anew', async () => {
+  it('recovers from an interrupted first start by moving the empty data away once and restarting', async () => {
     const root = await fresh('k3s.start')
     setStartFault(root, CUT)
     expect(await carryOut({ root, order: order() })).toMatchObject({ type: 'DONE', result: { cured: true } })
@@ -151,7 +151,7 @@ describe('k3s.start', () => {
     expect(aside.toSorted()).toEqual([`db.aside-${order().id}`, `tls.aside-${order().id}`])
   })
 
-  it('never cures a host that once was active', async () => {
+  it('never resets the data of a host on which k3s was once active', async () => {
     const root = await fresh('k3s.start')
     writeFileSync(`${root}/var/lib/drover/k3s-was-active`, '')
     mkdirSync(`${root}/var/lib/rancher/k3s/server/db/etcd/member`, { recursive: true })
@@ -167,7 +167,7 @@ describe('k3s.start', () => {
     ).toEqual([])
   })
 
-  it('never moves the data of a server that joins aside', async () => {
+  it('never resets the data of a joining server', async () => {
     const root = await fresh('k3s.start')
     drop(root, JOIN)
     setStartFault(root, CUT)
@@ -181,7 +181,7 @@ describe('k3s.start', () => {
     expect(existsSync(`${server}/db/etcd/member`)).toBe(true)
   })
 
-  it('leaves a server that may have a vote running where its start fails', async () => {
+  it('leaves a server running after a failed start if it may be an etcd voter', async () => {
     const root = await fresh('k3s.start')
     drop(root, JOIN)
     setStartFault(root, fatal('something new'))
@@ -193,7 +193,7 @@ describe('k3s.start', () => {
     expect(readWorld(root).units['k3s']).toMatchObject({ active: 'activating', enabled: true })
   })
 
-  it('restarts a server whose member etcd has removed, once, so that it joins anew', async () => {
+  it('restarts a server once after its etcd member was removed, so that it rejoins', async () => {
     const root = await fresh('k3s.start')
     drop(root, JOIN)
     const removed =
@@ -220,7 +220,7 @@ describe('k3s.start', () => {
   it.each([
     ['server/cred/passwd', 'DONE'],
     ['server/tls/server-ca.crt', 'FAILED'],
-  ])('has k3s take %s from the datastore where it refuses its own: %s', async (name, type) => {
+  ])('when k3s rejects the local %s as newer than the datastore, the step ends as %s', async (name, type) => {
     const root = await fresh('k3s.start')
     const file = `${K3S.data}/${name}`
     mkdirSync(`${root}${dirname(file)}`, { recursive: true })
@@ -235,7 +235,7 @@ describe('k3s.start', () => {
     expect(existsSync(`${root}${file}`)).toBe(type === 'FAILED')
   })
 
-  it('has the datastore keep the list of tokens that k3s has changed at a restart', async () => {
+  it('saves the token list to the datastore when k3s changed it during a restart', async () => {
     const root = await fresh('k3s.rotate')
     drop(root, 'node-name: one\nnode-ip: 10.0.0.12\n')
     const saved: string[] = []
@@ -266,7 +266,7 @@ describe('k3s.start', () => {
     expect(saved).toEqual(['/v1-k3s/token'])
   })
 
-  it('stays on etcd until the member of this server votes and is healthy', async () => {
+  it("succeeds on etcd only once this server's member is a healthy voter", async () => {
     const root = await fresh('k3s.start')
     drop(root, 'cluster-init: true\nnode-name: one\nnode-ip: 10.0.0.11\n')
     const learner = hostOf(root, ({ url }) =>
@@ -289,7 +289,7 @@ describe('k3s.start', () => {
     expect(await carryOut({ root, order: order({}, 3) })).toMatchObject({ type: 'DONE' })
   })
 
-  it('completes a cure that was cut short itself', async () => {
+  it('finishes a first-start recovery that was itself interrupted', async () => {
     const root = await fresh('k3s.start')
     const server = `${root}/var/lib/rancher/k3s/server`
     for (const name of [`db.aside-${order().id}`, 'tls']) mkdirSync(`${server}/${name}`, { recursive: true })
@@ -297,7 +297,7 @@ describe('k3s.start', () => {
     expect(existsSync(`${server}/tls.aside-${order().id}`)).toBe(true)
   })
 
-  it('completes a cure that a power cut ended, although k3s was started at boot with one half of it', async () => {
+  it('finishes a first-start recovery after a power cut, even though k3s started at boot on half-moved data', async () => {
     const root = await fresh('k3s.start')
     const server = `${root}/var/lib/rancher/k3s/server`
     for (const name of [`db.aside-${order().id}`, 'tls']) mkdirSync(`${server}/${name}`, { recursive: true })
@@ -320,7 +320,7 @@ describe('k3s.start', () => {
     ])
   })
 
-  it("does not take the ports of a k3s that is stopping for somebody else's", async () => {
+  it('does not report the ports of a stopping k3s as in use by another process', async () => {
     const root = await fresh('k3s.start')
     const row =
       '   0: 0100007F:192B 00000000:0000 0A 00000000:00000000 00:00000000 00000000     0        0 1 1 0 100 0 0 10 0'
@@ -335,7 +335,7 @@ describe('k3s.start', () => {
     expect(await carryOut({ root, order: order(), host })).toMatchObject({ type: 'DONE' })
   })
 
-  it('restarts once what runs with older settings, and leaves alone what runs with these', async () => {
+  it('restarts k3s once for changed settings, and not at all for unchanged ones', async () => {
     const root = await fresh('kubeconfig.read')
     expect(ledgerOf(root).filter((line) => line === 'start server')).toHaveLength(1)
     await carryOut({ root, order: order({}, 1) })
@@ -346,7 +346,7 @@ describe('k3s.start', () => {
     expect(ledgerOf(root).filter((line) => line === 'start server')).toHaveLength(2)
   })
 
-  it('does not call a server done whose /readyz does not say ok', async () => {
+  it("fails when the server's /readyz does not return ok", async () => {
     const root = await fresh('k3s.start')
     const host = hostOf(root, () => ({ status: 503, body: 'etcd failed' }))
     expect(await carryOut({ root, order: order(), host })).toMatchObject({

@@ -76,7 +76,7 @@ const expectAsBefore = async (
 const seen = (root: string) => ({ keys: keysIn(root, `${SERVER}/db/state.db`), dropIn: text(root, DROP_IN) })
 
 describe('k3s.to-etcd', () => {
-  it('moves all objects, keeps a whole copy from before, and compares their numbers', async () => {
+  it('migrates all objects, keeps a complete backup, and compares object counts', async () => {
     const root = await fresh('k3s.to-etcd')
     const { keys } = seen(root)
     const end = await carryOut({ root, order: order() })
@@ -148,7 +148,7 @@ describe('k3s.to-etcd', () => {
       'k3s.to-etcd',
     ],
     ['there is no datastore', (root) => rmSync(`${root}${SERVER}/db/state.db`), {}, {}, 'k3s.to-etcd'],
-  ])('stops nothing where %s', async (...[, harm, change, calls, code]) => {
+  ])('refuses without stopping k3s when %s', async (...[, harm, change, calls, code]) => {
     const root = await fresh('k3s.to-etcd')
     harm(root)
     const ledger = ledgerOf(root)
@@ -169,7 +169,7 @@ describe('k3s.to-etcd', () => {
     ],
     ['is killed', 'Main process exited, code=killed', 'k3s stopped before it was up on etcd'],
     ['has begun no member', 'level=fatal msg="etcd exited"', 'etcd exited'],
-  ])('goes back to SQLite where k3s ends before it is up, and %s', async (how, line, message) => {
+  ])('rolls back to SQLite when k3s exits before it is up and %s', async (how, line, message) => {
     const root = await fresh('k3s.to-etcd')
     const before = seen(root)
     const verbs = verbsBy(async (verb, unit) => {
@@ -188,7 +188,7 @@ describe('k3s.to-etcd', () => {
     await expectAsBefore(root, before)
   })
 
-  it('goes back to SQLite where a resource is short, and names it with both numbers', async () => {
+  it('rolls back to SQLite when objects are missing, and reports the resource with both counts', async () => {
     const root = await fresh('k3s.to-etcd')
     const before = seen(root)
     const reload = async (): Promise<void> =>
@@ -207,7 +207,7 @@ describe('k3s.to-etcd', () => {
     await expectAsBefore(root, before)
   })
 
-  it('compares what had come over, not what controllers took away since', async () => {
+  it('compares the objects as migrated, ignoring later deletions by controllers', async () => {
     const root = await fresh('k3s.to-etcd')
     const host = hostOf(root, ({ url, body = '{}' }) => {
       const asked = JSON.parse(body) as { revision?: string }
@@ -221,7 +221,7 @@ describe('k3s.to-etcd', () => {
     })
   })
 
-  it('never starts by itself on an etcd in which a move was cut short: it goes back to the copy and moves again', async () => {
+  it('never boots on a partly migrated etcd, but restores the backup and migrates again', async () => {
     const root = await fresh('k3s.to-etcd')
     const { atBoot, end } = await cutAt(root, (name) => name === 'units.start')
     expect([atBoot, end.type]).toEqual(['inactive false', 'DONE'])
@@ -241,7 +241,7 @@ describe('k3s.to-etcd', () => {
     ['once it is held down', (name) => name === 'units.reload'],
     ['once it is not enabled', (name) => name === 'units.disable'],
     ['once it may start by itself again', (name) => name === 'units.enable'],
-  ])('ends with one move after a power cut %s', async (_what, at) => {
+  ])('migrates exactly once after a power cut %s', async (_what, at) => {
     const root = await fresh('k3s.to-etcd')
     const { end } = await cutAt(root, at)
     expect(end).toMatchObject({ type: 'DONE', result: { objects: 2 } })
@@ -252,7 +252,7 @@ describe('k3s.to-etcd', () => {
     ).toEqual(['initialise', 'move to etcd'])
   })
 
-  it('copies anew what a person changed on SQLite while the move was interrupted', async () => {
+  it('takes a new backup if SQLite was changed while the migration was interrupted', async () => {
     const root = await fresh('k3s.to-etcd')
     const { end } = await cutAt(
       root,
@@ -270,8 +270,8 @@ describe('k3s.to-etcd', () => {
   })
 })
 
-describe('settings and starts that would move it without a copy', () => {
-  it.each(['k3s.config', 'k3s.start'] as const)('%s refuses', async (kind) => {
+describe('steps that would migrate to etcd without a backup', () => {
+  it.each(['k3s.config', 'k3s.start'] as const)('%s refuses to enable etcd on a SQLite server', async (kind) => {
     const root = await fresh('k3s.to-etcd')
     const ledger = ledgerOf(root)
     if (kind === 'k3s.start') writeFileSync(`${root}${DROP_IN}`, renderConfig(P.config))

@@ -38,7 +38,7 @@ const filesBelow = (root: string, folder: string): readonly string[] =>
     .map((entry) => `${entry.parentPath}/${entry.name}`.slice(root.length))
     .toSorted()
 
-describe('a folder of k3s that is a link', () => {
+describe('k3s.uninstall with a symlinked k3s directory', () => {
   it.each([
     DATA,
     '/var/lib/rancher',
@@ -47,7 +47,7 @@ describe('a folder of k3s that is a link', () => {
     '/var/lib/kubelet',
     '/run/k3s',
     `${DATA}/server/db`,
-  ])('is emptied where it leads, and the link stays: %s', async (folder) => {
+  ])("empties the link's target and keeps the link: %s", async (folder) => {
     const root = await fresh('k3s.uninstall')
     if (folder === '/var/lib') renameSync(`${root}/var/lib/drover`, `${root}/var/drover`)
     putElsewhere(root, folder, '/disk/there')
@@ -58,7 +58,7 @@ describe('a folder of k3s that is a link', () => {
     expect(left).toEqual(folder === '/etc/rancher' ? ['/disk/there/node/password'] : [])
   })
 
-  it("loses what k3s wrote there; other people's files beside and between stay, and are named", async () => {
+  it("removes k3s's files from the link's target, and keeps and reports other files", async () => {
     const root = await fresh('k3s.uninstall')
     putElsewhere(root, DATA, '/disk')
     const mine = ['/disk/data/photos/1.jpg', '/disk/server/notes.txt', '/disk/storage/nas/film', '/disk/todo']
@@ -87,7 +87,7 @@ describe('a folder of k3s that is a link', () => {
     ['/home/anna', '/home/anna'],
     ['/disk/../var/lib', '/var/lib'],
   ])(
-    "is refused before anything is changed where it leads to a folder that isn't k3s's: %s",
+    'refuses before changing anything when the link points to a directory shared with the system: %s',
     async (to, real) => {
       const root = await fresh('k3s.uninstall')
       mkdirSync(`${root}/home/anna`, { recursive: true })
@@ -105,7 +105,7 @@ describe('a folder of k3s that is a link', () => {
     },
   )
 
-  it("is followed only where k3s has a folder: links in people's volumes are not", async () => {
+  it('does not follow symlinks inside user volumes', async () => {
     const root = await fresh('k3s.uninstall')
     put(root, '/disk/film')
     mkdirSync(`${root}${DATA}/storage/pvc-1_default_data`, { recursive: true })
@@ -116,7 +116,7 @@ describe('a folder of k3s that is a link', () => {
   })
 
   it.each(['agent/images', 'server/manifests', 'server/db/snapshots'])(
-    "stays whole where it is for people's own files: %s",
+    "leaves a linked directory untouched if it is meant for the user's own files: %s",
     async (name) => {
       const root = await fresh('k3s.uninstall')
       put(root, '/nas/etcd-snapshot-one-1')
@@ -131,8 +131,8 @@ describe('a folder of k3s that is a link', () => {
   )
 })
 
-describe('a mount below the data of k3s', () => {
-  it('is emptied, kept and named', async () => {
+describe('k3s.uninstall with a mount under the k3s data directory', () => {
+  it('empties the mount, keeps it and reports it', async () => {
     const root = await fresh('k3s.uninstall')
     put(root, `${DATA}/storage/pvc-1_default_data/file`)
     mkdirSync(`${root}${DATA}/storage/lost+found`)
@@ -146,7 +146,7 @@ describe('a mount below the data of k3s', () => {
     expect(filesBelow(root, DATA)).toEqual([])
   })
 
-  it('stays whole where k3s has no folder, as a NAS among its volumes', async () => {
+  it('leaves a mount untouched if k3s did not create that directory, such as a NAS among its volumes', async () => {
     const root = await fresh('k3s.uninstall')
     put(root, `${DATA}/storage/nas/film`)
     changeWorld(root, (world) => world.mounts.push(`${DATA}/storage/nas`))
@@ -154,7 +154,7 @@ describe('a mount below the data of k3s', () => {
     expect(filesBelow(root, DATA)).toEqual([`${DATA}/storage/nas/film`])
   })
 
-  it('is never emptied where it is a volume of a pod that does not let go', async () => {
+  it('never empties a pod volume that cannot be unmounted', async () => {
     const root = await fresh('k3s.uninstall')
     put(root, '/var/lib/kubelet/pods/a/volumes/nfs/film')
     const stuck = '/var/lib/kubelet/pods/a/volumes/nfs'
@@ -165,11 +165,11 @@ describe('a mount below the data of k3s', () => {
   })
 })
 
-describe('packet rules of k3s', () => {
+describe("k3s.uninstall and k3s's packet filter rules", () => {
   const TOOLS = `${DATA}/data/current/bin/aux`
   const isPacketTool = (tool: string): boolean => /^ip6?tables|^nft$/.test(tool)
 
-  it("are removed by k3s's own programs where the host has none", async () => {
+  it("removes the rules with k3s's bundled tools when the host has none", async () => {
     const root = await fresh('k3s.uninstall')
     for (const tool of ['iptables-save', 'iptables-restore', 'nft']) put(root, `${TOOLS}/${tool}`)
     changeWorld(root, (world) => world.nftTables.push('ip kube-proxy', 'ip6 kube-proxy', 'inet mine'))
@@ -188,7 +188,7 @@ describe('packet rules of k3s', () => {
     })
   })
 
-  it('that do not go keep the data, with the programs that can remove them', async () => {
+  it('keeps the data directory, with the bundled tools, when rules cannot be removed', async () => {
     const root = await fresh('k3s.uninstall')
     changeWorld(root, (world) => world.nftTables.push('ip kube-proxy'))
     const real = hostOf(root)

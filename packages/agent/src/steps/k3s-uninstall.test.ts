@@ -11,7 +11,7 @@ const fresh = createModels()
 const order = (place = 0): TypedOrder => orderOf('k3s.uninstall', place)
 
 describe('k3s.uninstall', () => {
-  it("keeps what people put beside k3s's files, and says so", async () => {
+  it("keeps and reports the user's files next to k3s's own", async () => {
     const root = await fresh('k3s.uninstall')
     writeFileSync(`${root}/etc/rancher/k3s/registries.yaml`, 'mirrors: {}\n')
     writeFileSync(`${root}/etc/rancher/k3s/config.yaml.d/90-mine.yaml`, 'debug: true\n')
@@ -30,7 +30,7 @@ describe('k3s.uninstall', () => {
     expect(readWorld(root).iptables).toBe('*nat\n:OWN - [0:0]\n-A OWN -j ACCEPT\nCOMMIT\n')
   })
 
-  it('empties a data folder that is a disk of its own', async () => {
+  it('empties a data directory that is a mount point', async () => {
     const root = await fresh('k3s.uninstall')
     changeWorld(root, (world) => world.mounts.push('/var/lib/rancher/k3s'))
     expect(await carryOut({ root, order: order() })).toMatchObject({ type: 'DONE' })
@@ -61,7 +61,7 @@ describe('k3s.uninstall', () => {
     expect(await carryOut({ root, order: order(1) })).toMatchObject({ type: 'FAILED', code: 'k3s.foreign' })
   })
 
-  it('is done where there is nothing, and takes a half-made installation away', async () => {
+  it('succeeds when k3s is not installed, and removes a partial installation', async () => {
     const root = await fresh('binary.install')
     expect(await carryOut({ root, order: order() })).toMatchObject({
       type: 'DONE',
@@ -73,7 +73,7 @@ describe('k3s.uninstall', () => {
     expect(existsSync(`${half}/usr/local/bin/kubectl`)).toBe(false)
   })
 
-  it('names what is left instead of calling it done', async () => {
+  it('fails and lists the leftovers when something cannot be removed', async () => {
     const root = await fresh('k3s.uninstall')
     const host = standIn(hostOf(root), { kernel: { kill: async () => undefined } })
     const end = await carryOut({ root, order: order(), host })

@@ -13,7 +13,7 @@ const order = (answerTo: string | null = toText(pair.publicKey)): TypedOrder =>
 const FILE = '/etc/rancher/k3s/k3s.yaml'
 
 describe('kubeconfig.read', () => {
-  it('seals the rewritten kubeconfig to whoever asked, for this request alone', async () => {
+  it("seals the rewritten kubeconfig to the requester's key, bound to this request", async () => {
     const root = await fresh('kubeconfig.read')
     const end = await carryOut({ root, order: order() })
     const sealed =
@@ -48,7 +48,7 @@ describe('kubeconfig.read', () => {
           ),
         ),
     ],
-  ])('refuses where the file %s', async (_name, change) => {
+  ])('refuses when the kubeconfig file %s', async (_name, change) => {
     const root = await fresh('kubeconfig.read')
     change(`${root}${FILE}`)
     expect(await carryOut({ root, order: order() })).toMatchObject({

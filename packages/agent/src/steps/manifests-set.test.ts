@@ -12,7 +12,7 @@ const order = (change: Partial<StepParams<'manifests.set'>> = {}, place = 0): Ty
   ({ ...orderOf('manifests.set', place), params: { ...P, ...change } }) as TypedOrder
 const WEB = { name: 'web', sha256: P.files[0]?.sha256 ?? null }
 
-it('brings a file by its digest, whole and for root alone', async () => {
+it('downloads a manifest by its digest and installs it as a root-only file', async () => {
   const root = await fresh('manifests.set')
   expect(await carryOut({ root, order: order() })).toMatchObject({
     type: 'DONE',
@@ -26,7 +26,7 @@ it('brings a file by its digest, whole and for root alone', async () => {
   ])
 })
 
-it('leaves everything as it was where the coordinator has no such content', async () => {
+it("changes nothing when the coordinator does not have a manifest's content", async () => {
   const root = await fresh('manifests.set')
   const files = [WEB, { name: 'other', sha256: 'a'.repeat(64) }]
   expect(await carryOut({ root, order: order({ files }) })).toMatchObject({
@@ -36,7 +36,7 @@ it('leaves everything as it was where the coordinator has no such content', asyn
   expect(existsSync(`${root}${manifestPath('web')}`)).toBe(false)
 })
 
-it("removes a file with k3s's record of it, and is tried again where k3s keeps that", async () => {
+it('removes a manifest with its Addon object, and keeps the file for a retry if that deletion fails', async () => {
   const root = await fresh('manifests.set')
   await carryOut({ root, order: order() })
   const gone = { files: [{ name: 'web', sha256: null }] }
@@ -56,7 +56,7 @@ it("removes a file with k3s's record of it, and is tried again where k3s keeps t
   expect(asked.at(-1)).toBe('delete addons.k3s.cattle.io drover-web -n kube-system --ignore-not-found')
 })
 
-it('is for the servers of its cluster', async () => {
+it('refuses an order for another cluster', async () => {
   const root = await fresh('manifests.set')
   expect(await carryOut({ root, order: order({ cluster: 'other' as never }) })).toMatchObject({
     type: 'FAILED',

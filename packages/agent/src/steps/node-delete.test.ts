@@ -10,7 +10,7 @@ import { describe, expect, it } from 'vitest'
 const fresh = createModels()
 
 describe('node.delete', () => {
-  it('deletes the Node, the records of its snapshots and the secret of its password', async () => {
+  it('deletes the Node, its snapshot records and its node password Secret', async () => {
     const root = await fresh('node.delete')
     const asked: string[] = []
     const host = standIn(hostOf(root), {
@@ -28,7 +28,7 @@ describe('node.delete', () => {
     ])
   })
 
-  it('fails where the Node comes back: k3s still runs on its host', async () => {
+  it('fails when the Node reappears because k3s is still running on its host', async () => {
     const root = await fresh('node.delete')
     let looks = 0
     const host = hostOf(root, () => {
@@ -43,7 +43,7 @@ describe('node.delete', () => {
     })
   })
 
-  it('fails with what kubectl says', async () => {
+  it("fails with kubectl's error message", async () => {
     const root = await fresh('node.delete')
     const stderr = 'error: timed out waiting for the condition on nodes/two\n'
     const host = standIn(hostOf(root), {
@@ -55,7 +55,7 @@ describe('node.delete', () => {
     })
   })
 
-  it('names the finalizers that hold the Node', async () => {
+  it("reports the finalizers that block the Node's deletion", async () => {
     const root = await fresh('node.delete')
     const finalizers = ['wrangler.cattle.io/managed-etcd-controller', 'example.org/backup']
     const body = JSON.stringify({

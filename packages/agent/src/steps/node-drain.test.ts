@@ -41,7 +41,7 @@ describe('node.drain', () => {
     expect(readWorld(root).nodes).toEqual({ two: true })
   })
 
-  it('tries again while a budget holds a pod, and names both', async () => {
+  it('retries while a PodDisruptionBudget blocks a pod, and reports both', async () => {
     const root = await fresh('node.drain')
     changeWorld(root, ({ drainWords }) => void drainWords.push(HELD, HELD))
     const said: string[] = []
@@ -55,7 +55,7 @@ describe('node.drain', () => {
     )
   })
 
-  it('gives up after five minutes with the names', async () => {
+  it('fails after five minutes and names the blocking budget and pods', async () => {
     const root = await fresh('node.drain')
     changeWorld(root, ({ drainWords }) => void drainWords.push(...Array.from({ length: 60 }, () => HELD)))
     const error = await nodeDrain
@@ -68,7 +68,7 @@ describe('node.drain', () => {
     })
   })
 
-  it('deletes the pods where a person has said so', async () => {
+  it('deletes the pods when the drain is forced', async () => {
     const root = await fresh('node.drain')
     changeWorld(root, ({ drainWords }) => void drainWords.push(HELD, HELD))
     const said: string[] = []
@@ -76,7 +76,7 @@ describe('node.drain', () => {
     expect(said).toEqual([])
   })
 
-  it('deletes no pod that nothing would start elsewhere; the Node takes pods again', async () => {
+  it('fails and uncordons the Node rather than deleting a pod that has no controller', async () => {
     const root = await fresh('node.drain')
     changeWorld(root, ({ drainWords }) => void drainWords.push(ALONE))
     const end = await carryOut({ root, order: orderOf('node.drain') })
@@ -90,7 +90,7 @@ describe('node.drain', () => {
     expect(cordons(root)).toEqual(['cordon two', 'uncordon two'])
   })
 
-  it('leaves a Node cordoned that was so before, and without the label by which it would be opened again', async () => {
+  it('leaves an already cordoned Node cordoned, without the label that would uncordon it later', async () => {
     const root = await fresh('node.drain')
     changeWorld(root, (world) => void ((world.nodes['two'] = true), world.drainWords.push(ALONE)))
     expect(await carryOut({ root, order: orderOf('node.drain') })).toMatchObject({
@@ -100,7 +100,7 @@ describe('node.drain', () => {
     expect(readWorld(root)).toMatchObject({ nodes: { two: true }, marked: [] })
   })
 
-  it('labels a Node whose host stays before it cordons it; one that is drained in vain has none', async () => {
+  it('labels a Node that will return before cordoning it, and removes the label if the drain fails', async () => {
     const root = await fresh('node.drain')
     expect(await carryOut({ root, order: orderOf('node.drain') })).toMatchObject({ type: 'DONE' })
     expect(ledgerOf(root).slice(-2)).toEqual(['label two drover/drained=upgrade', 'cordon two'])
@@ -110,13 +110,13 @@ describe('node.drain', () => {
     expect(readWorld(other)).toMatchObject({ nodes: { two: false }, marked: [] })
   })
 
-  it('is done where there is no such Node', async () => {
+  it('succeeds when the Node does not exist', async () => {
     const root = await fresh('node.drain')
     changeWorld(root, (world) => void (world.nodes = {}))
     expect(await carryOut({ root, order: orderOf('node.drain') })).toMatchObject({ type: 'DONE' })
   })
 
-  it('is refused where the API does not answer', async () => {
+  it('fails when the API server does not respond', async () => {
     const root = await fresh('node.drain')
     simUnitDo(root, 'stop', 'k3s')
     expect(await carryOut({ root, order: orderOf('node.drain') })).toMatchObject({

@@ -7,7 +7,7 @@ import { describe, expect, it } from 'vitest'
 const fresh = createModels()
 
 describe('node.label', () => {
-  it('gives a Node its labels and taints in one change', async () => {
+  it("sets a Node's labels and taints in one patch", async () => {
     const root = await fresh('node.label')
     expect(await carryOut({ root, order: orderOf('node.label') })).toMatchObject({ type: 'DONE' })
     expect(readWorld(root).patched['two']).toMatchObject({
@@ -17,7 +17,7 @@ describe('node.label', () => {
     expect(readWorld(root).ledger.filter((line) => line.startsWith('patch'))).toHaveLength(1)
   })
 
-  it('tries again where somebody else has just changed the Node, and gives up in the end', async () => {
+  it('retries on a conflicting update of the Node, and eventually gives up', async () => {
     const refusing = (times: number) => {
       let left = times
       return async (root: string) => {
@@ -41,7 +41,7 @@ describe('node.label', () => {
     })
   })
 
-  it('has nothing to do on a Node that is gone', async () => {
+  it('does nothing when the Node does not exist', async () => {
     const root = await fresh('node.label')
     changeWorld(root, (world) => void (world.nodes = {}))
     expect(await carryOut({ root, order: orderOf('node.label') })).toMatchObject({ type: 'DONE' })

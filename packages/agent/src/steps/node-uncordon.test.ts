@@ -7,21 +7,21 @@ import { describe, expect, it } from 'vitest'
 const fresh = createModels()
 
 describe('node.uncordon', () => {
-  it('opens a Node that Drover has drained', async () => {
+  it('uncordons a Node that Drover drained', async () => {
     const root = await fresh('node.uncordon')
     expect(readWorld(root)).toMatchObject({ nodes: { two: true }, marked: ['two'] })
     expect(await carryOut({ root, order: orderOf('node.uncordon') })).toMatchObject({ type: 'DONE' })
     expect(readWorld(root)).toMatchObject({ nodes: { two: false }, marked: [] })
   })
 
-  it('leaves one alone that a person has cordoned', async () => {
+  it('does not uncordon a Node that the operator cordoned', async () => {
     const root = await fresh('node.uncordon')
     changeWorld(root, (world) => void (world.marked = []))
     expect(await carryOut({ root, order: orderOf('node.uncordon') })).toMatchObject({ type: 'DONE' })
     expect(readWorld(root).nodes).toEqual({ two: true })
   })
 
-  it('takes away a label that was left on an open Node', async () => {
+  it('removes a leftover drain label from a schedulable Node', async () => {
     const root = await fresh('node.uncordon')
     changeWorld(root, (world) => void (world.nodes['two'] = false))
     expect(await carryOut({ root, order: orderOf('node.uncordon') })).toMatchObject({ type: 'DONE' })

@@ -20,7 +20,7 @@ const WHOLE = (ca: string): readonly string[] => [
 const factsOf = async (root: string) =>
   (await readFacts({ host: hostOf(root), cluster: async () => ({ ready: true, nodes: null }) })).facts
 
-it('k3s.start names the CA in the tokens before k3s reads them, and an undo takes it out again', async () => {
+it('k3s.start pins the CA hash in the token files before k3s reads them, and undo removes it', async () => {
   const root = await fresh('k3s.start')
   const before = pictureOf(root)
   changeWorld(root, (world) => void (world.startFault = 'level=fatal msg="no"'))
@@ -34,7 +34,7 @@ it('k3s.start names the CA in the tokens before k3s reads them, and an undo take
   expect(tokens(root)).toEqual(WHOLE(CA))
 })
 
-it('k3s.config names another CA without a restart, and older snapshots still open', async () => {
+it('k3s.config pins another CA without a restart, and older snapshots stay restorable', async () => {
   const root = await fresh('snapshot.delete')
   mkdirSync(`${root}${K3S.data}/server`, { recursive: true })
   writeFileSync(`${root}${K3S.data}/server/token`, WHOLE(CA)[0] ?? '')

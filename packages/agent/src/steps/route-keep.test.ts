@@ -13,14 +13,14 @@ const fresh = createModels()
 const order = orderOf('route.keep')
 
 describe('route.keep', () => {
-  it('makes the routes and keeps them', async () => {
+  it('creates the routes and enables the unit that restores them at boot', async () => {
     const root = await fresh('route.keep')
     expect(await carryOut({ root, order })).toMatchObject({ type: 'DONE', result: { route: 'ours' } })
     expect(readFileSync(`${root}${ROUTE.unitFile}`, 'utf8')).toBe(renderRouteUnit(PARAMS['route.keep']))
     expect(await hostOf(root).units.state(ROUTE.unit)).toMatchObject({ active: 'active', enabled: true })
   })
 
-  it('touches nothing where this host has a default route of its own', async () => {
+  it('changes nothing when the host has its own default route', async () => {
     const root = await fresh('route.keep')
     addRoute(root, REAL_DEFAULT)
     const before = pictureOf(root)
@@ -28,7 +28,7 @@ describe('route.keep', () => {
     expect(pictureOf(root)).toEqual(before)
   })
 
-  it('gives way to one that appears while it works', async () => {
+  it('yields to a real default route that appears during the step', async () => {
     const root = await fresh('route.keep')
     const host = wrapChanges(hostOf(root), async (name, _what, go) => {
       if (name === 'units.start') addRoute(root, REAL_DEFAULT)
@@ -38,7 +38,7 @@ describe('route.keep', () => {
     expect(existsSync(`${root}/sys/class/net/${ROUTE.link}`)).toBe(false)
   })
 
-  it('leaves addresses and a unit of somebody else alone', async () => {
+  it('refuses to overwrite addresses or a unit that Drover did not create', async () => {
     const used = await fresh('route.keep')
     addRoute(used, { iface: 'eth1', dst: '007100CB', mask: '00FFFFFF', metric: 0 })
     expect(await carryOut({ root: used, order })).toMatchObject({
@@ -53,7 +53,7 @@ describe('route.keep', () => {
     expect(readFileSync(`${named}${ROUTE.unitFile}`, 'utf8')).toBe('[Service]\n')
   })
 
-  it('is undone where the unit does not make it', async () => {
+  it('rolls back when the route unit fails', async () => {
     const root = await fresh('route.keep')
     const before = pictureOf(root)
     const real = hostOf(root)

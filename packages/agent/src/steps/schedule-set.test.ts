@@ -16,7 +16,7 @@ const one = (change: object): StepParams<'schedule.set'>['schedules'] =>
   SCHEDULE === undefined ? [] : [{ ...SCHEDULE, ...change }]
 
 describe('schedule.set', () => {
-  it('keeps the schedules in a file for root alone, since the time of the order', async () => {
+  it("stores the schedules in a root-only file, effective from the order's creation time", async () => {
     const root = await fresh('schedule.set')
     expect(await carryOut({ root, order: order() })).toMatchObject({
       type: 'DONE',
@@ -32,7 +32,7 @@ describe('schedule.set', () => {
     expect(await readSchedule(hostOf(root))).toMatchObject({ fired: {} })
   })
 
-  it('leaves since when they hold alone where they are as ordered, and counts anew where they change', async () => {
+  it('keeps the effective time for unchanged schedules and resets it when they change', async () => {
     const root = await fresh('schedule.set')
     await carryOut({ root, order: order() })
     await carryOut({ root, order: order({}, 1, 2000) })
@@ -41,7 +41,7 @@ describe('schedule.set', () => {
     expect(await readSchedules(hostOf(root))).toMatchObject({ since: 3000, schedules: [{ keep: 3 }] })
   })
 
-  it('leaves nothing where there are none, and mends a damaged file', async () => {
+  it('replaces a corrupt file, and removes all files when there are no schedules', async () => {
     const root = await fresh('schedule.set')
     const before = pictureOf(root)
     writeFileSync(`${root}${DROVER.schedules}`, '{')
@@ -70,7 +70,7 @@ describe('schedule.set', () => {
     expect(existsSync(`${root}${DROVER.schedules}`)).toBe(false)
   })
 
-  it('goes with the k3s of its cluster', async () => {
+  it('has its schedule file removed by k3s.uninstall', async () => {
     const root = await fresh('k3s.uninstall')
     await carryOut({ root, order: order() })
     expect(readFileSync(`${root}${DROVER.schedules}`, 'utf8')).toContain('home')

@@ -15,14 +15,14 @@ const order = (change: Partial<StepParams<'snapshot.copy'>['snapshot']> = {}): T
 const uploads = (root: string): unknown => Object.keys(readWorld(root).uploads)
 
 describe('snapshot.copy', () => {
-  it('brings the snapshot to the place of its name, and changes nothing on the host', async () => {
+  it('uploads the snapshot under its cluster and name, and changes nothing on the host', async () => {
     const root = await fresh('snapshot.copy')
     const end = await carryOut({ root, order: order() })
     expect(end).toMatchObject({ type: 'DONE', recovered: false })
     expect(uploads(root)).toEqual(['https://10.0.0.1:8443/snapshots/copies/home/older'])
   })
 
-  it('does not send one that has rotted: not a byte leaves', async () => {
+  it('uploads nothing when the snapshot is corrupt', async () => {
     const root = await fresh('snapshot.copy')
     const bytes = readFileSync(`${root}${FOLDER}/state.db`)
     bytes[3] = (bytes[3] ?? 0) ^ 1
@@ -44,7 +44,7 @@ describe('snapshot.copy', () => {
       { cluster: 'other' as typeof SNAPSHOT.cluster },
       'snapshot.exists',
     ],
-  ])('is refused where the snapshot %s', async (...[, change, params, code]) => {
+  ])('refuses when the snapshot %s', async (...[, change, params, code]) => {
     const root = await fresh('snapshot.copy')
     change(root)
     expect(await carryOut({ root, order: order(params) })).toMatchObject({
@@ -54,7 +54,7 @@ describe('snapshot.copy', () => {
     })
   })
 
-  it('asks each address of the coordinator, and says so where none answers', async () => {
+  it('fails with copy.unreached when no coordinator address responds', async () => {
     const root = await fresh('snapshot.copy')
     const uploaded = () => Promise.reject(new DroverError('copy.unreached', '10.0.0.1:8443: no answer'))
     const host = standIn(hostOf(root), { net: { uploaded } })
@@ -65,7 +65,7 @@ describe('snapshot.copy', () => {
     })
   })
 
-  it('ends with what the coordinator answers', async () => {
+  it("fails with the coordinator's error", async () => {
     const root = await fresh('snapshot.copy')
     const uploaded = () => Promise.reject(new DroverError('copy.space', '3 MB are free'))
     const host = standIn(hostOf(root), { net: { uploaded } })
@@ -76,7 +76,7 @@ describe('snapshot.copy', () => {
     })
   })
 
-  it('does not take the word of an upload for it', async () => {
+  it('verifies with the coordinator that the upload is complete', async () => {
     const root = await fresh('snapshot.copy')
     const host = standIn(hostOf(root), { net: { upload: async () => ({ sent: 1 }) } })
     expect(await carryOut({ root, order: order(), host })).toMatchObject({

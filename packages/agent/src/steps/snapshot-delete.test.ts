@@ -11,7 +11,7 @@ const order = (change: Partial<StepParams<'snapshot.delete'>> = {}): TypedOrder 
   ({ ...orderOf('snapshot.delete'), params: { ...PARAMS['snapshot.delete'], ...change } }) as TypedOrder
 
 describe('snapshot.delete', () => {
-  it('frees its space and leaves the others', async () => {
+  it('deletes the snapshot, reports the freed bytes and keeps the others', async () => {
     const root = await fresh('snapshot.delete')
     expect(await carryOut({ root, order: order() })).toMatchObject({ type: 'DONE', result: { bytes: 17 } })
     expect([existsSync(`${root}${AT}/older`), existsSync(`${root}${AT}/first/meta.json`)]).toEqual([
@@ -20,7 +20,7 @@ describe('snapshot.delete', () => {
     ])
   })
 
-  it('never deletes the last good one', async () => {
+  it('never deletes the last good snapshot', async () => {
     const root = await fresh('snapshot.delete')
     rmSync(`${root}${AT}/first`, { recursive: true })
     expect(await carryOut({ root, order: order() })).toMatchObject({
@@ -31,7 +31,7 @@ describe('snapshot.delete', () => {
     expect(existsSync(`${root}${AT}/older/meta.json`)).toBe(true)
   })
 
-  it('does not count a degraded one as good', async () => {
+  it('does not count a degraded snapshot as good', async () => {
     const root = await fresh('snapshot.delete')
     const file = `${root}${AT}/first/meta.json`
     writeFileSync(file, readFileSync(file, 'utf8').replace('"consistent"', '"degraded"'))
@@ -52,7 +52,7 @@ describe('snapshot.delete', () => {
     expect(await carryOut({ root: again, order: order({ name: 'first' }) })).toMatchObject({ type: 'DONE' })
   })
 
-  it('leaves those of another cluster alone', async () => {
+  it("refuses to delete another cluster's snapshot", async () => {
     const root = await fresh('snapshot.delete')
     expect(
       await carryOut({ root, order: order({ cluster: ClusterNameSchema.parse('other') }) }),

@@ -17,7 +17,7 @@ const order = (change: Partial<StepParams<'snapshot.fetch'>['snapshot']> = {}): 
   }) as TypedOrder
 
 describe('snapshot.fetch', () => {
-  it('brings the snapshot back as it was, by the ticket of its order', async () => {
+  it("downloads the snapshot with the order's ticket and stores it for root only", async () => {
     const root = await fresh('snapshot.fetch')
     const asked: Download[] = []
     const real = hostOf(root)
@@ -49,7 +49,7 @@ describe('snapshot.fetch', () => {
     expect(readdirSync(`${root}${FOLDER}`)).toEqual(['etcd.db', 'meta.json'])
   })
 
-  it('takes the place of one that has rotted, or is torn', async () => {
+  it('replaces a corrupt or incomplete local snapshot', async () => {
     const root = await fresh('snapshot.fetch')
     mkdirSync(`${root}${FOLDER}`, { recursive: true })
     writeFileSync(`${root}${FOLDER}/state.db`, 'rotten')
@@ -58,7 +58,7 @@ describe('snapshot.fetch', () => {
     expect(readFileSync(`${root}${FOLDER}/state.db`).length).toBe(SNAPSHOT.bytes)
   })
 
-  it('leaves nothing of another file', async () => {
+  it('leaves nothing behind when the download has the wrong hash', async () => {
     const root = await fresh('snapshot.fetch')
     const real = hostOf(root)
     const host = standIn(real, {
@@ -78,7 +78,7 @@ describe('snapshot.fetch', () => {
     ['of another cluster', { cluster: 'other' as typeof SNAPSHOT.cluster }, 'order.claim'],
     ['that another token opens', { token: '0123456789ab' }, 'snapshot.token'],
     ['that does not fit', { bytes: 10 ** 13 }, 'step.space'],
-  ])('does not fetch one %s', async (_what, change, code) => {
+  ])('refuses to fetch a snapshot %s', async (_what, change, code) => {
     const root = await fresh('snapshot.fetch')
     expect(await carryOut({ root, order: order(change) })).toMatchObject({
       type: 'FAILED',
@@ -87,7 +87,7 @@ describe('snapshot.fetch', () => {
     })
   })
 
-  it('leaves another snapshot of its name alone', async () => {
+  it('does not overwrite a different snapshot with the same name', async () => {
     const root = await fresh('snapshot.fetch')
     await carryOut({ root, order: order() })
     expect(
@@ -96,7 +96,7 @@ describe('snapshot.fetch', () => {
     expect(readdirSync(`${root}${FOLDER}`)).toEqual(['meta.json', 'state.db'])
   })
 
-  it('says where the coordinator cannot be reached', async () => {
+  it('fails with copy.unreached when the coordinator is unreachable', async () => {
     const root = await fresh('snapshot.fetch')
     const download = () => Promise.reject(new DroverError('binary.origin', 'no way'))
     const host = standIn(hostOf(root), { net: { download } })

@@ -37,7 +37,7 @@ const withApi = (root: string, body: (url: string) => string | null): HostWriter
   })
 
 describe('snapshot.take', () => {
-  it('keeps a whole copy for root alone, and what is known of it', async () => {
+  it('stores a complete root-only snapshot with its metadata', async () => {
     const root = await fresh('snapshot.take')
     const host = withApi(root, (url) => (url.endsWith('/version') ? '{"gitVersion":"v1.36.1+k3s1"}' : 'ok'))
     const end = await carryOut({ root, order: order(), host })
@@ -58,7 +58,7 @@ describe('snapshot.take', () => {
     expect(readdirSync(`${root}${SNAPSHOTS}/first`)).toEqual(['meta.json', 'state.db'])
   })
 
-  it('is degraded where the API does not answer, and of the version that is installed', async () => {
+  it('marks the snapshot as degraded and uses the installed version when the API does not respond', async () => {
     const root = await fresh('snapshot.take')
     expect(await carryOut({ root, order: order(), host: withApi(root, () => null) })).toMatchObject({
       type: 'DONE',
@@ -66,7 +66,7 @@ describe('snapshot.take', () => {
     })
   })
 
-  it('clears away what was never whole', async () => {
+  it('removes incomplete snapshots', async () => {
     const root = await fresh('snapshot.take')
     mkdirSync(`${root}${SNAPSHOTS}/torn`, { recursive: true })
     writeFileSync(`${root}${SNAPSHOTS}/torn/state.db`, 'half')
@@ -76,7 +76,7 @@ describe('snapshot.take', () => {
     expect(readdirSync(`${root}${SNAPSHOTS}`)).toEqual(['first'])
   })
 
-  it('says how much space is missing, before it has written anything', async () => {
+  it('reports missing disk space before writing anything', async () => {
     const root = await fresh('snapshot.take')
     const end = await carryOut({
       root,
@@ -90,7 +90,7 @@ describe('snapshot.take', () => {
     expect(existsSync(`${root}${SNAPSHOTS}`)).toBe(false)
   })
 
-  it('keeps nothing of a copy for which the disk was too small after all, and all that was there', async () => {
+  it('removes the partial snapshot and keeps the others when the disk fills up', async () => {
     const root = await fresh('snapshot.take')
     expect(await carryOut({ root, order: order({ name: 'before' }, 1) })).toMatchObject({ type: 'DONE' })
     const copy: HostWriter['sqlite']['copy'] = async ({ to }) => {
@@ -106,7 +106,7 @@ describe('snapshot.take', () => {
     expect(readdirSync(`${root}${SNAPSHOTS}`)).toEqual(['before'])
   })
 
-  it('keeps nothing of a copy that changes under it', async () => {
+  it('discards a snapshot whose file changes before it is verified', async () => {
     const root = await fresh('snapshot.take')
     const host = wrapChanges(hostOf(root), async (name, what, go) => {
       const result = await go()
@@ -125,7 +125,7 @@ describe('snapshot.take', () => {
   it.each<[string, Partial<StepParams<'snapshot.take'>>, string]>([
     ['another cluster', { cluster: ClusterNameSchema.parse('other') }, 'order.claim'],
     ['another incarnation', { incarnation: 2 }, 'order.claim'],
-  ])('is refused for %s', async (_, change, code) => {
+  ])('refuses an order for %s', async (_, change, code) => {
     const root = await fresh('snapshot.take')
     expect(await carryOut({ root, order: order(change) })).toMatchObject({
       type: 'FAILED',
@@ -134,13 +134,13 @@ describe('snapshot.take', () => {
     })
   })
 
-  it('is refused where there is no datastore', async () => {
+  it('refuses when there is no datastore', async () => {
     const root = await fresh('snapshot.take')
     rmSync(`${root}${STATE_DB}`)
     expect(await carryOut({ root, order: order() })).toMatchObject({ type: 'FAILED', code: 'snapshot.none' })
   })
 
-  it('keeps nothing of a datastore that is damaged', async () => {
+  it('keeps no snapshot of a corrupt datastore', async () => {
     const root = await fresh('snapshot.take')
     const bytes = readFileSync(`${root}${STATE_DB}`)
     bytes.fill(0xff, 4096, 4200)
@@ -153,7 +153,7 @@ describe('snapshot.take', () => {
     expect(existsSync(`${root}${SNAPSHOTS}`)).toBe(false)
   })
 
-  it('never takes the name of a snapshot of another life', async () => {
+  it('does not overwrite a snapshot of the same name that was taken with another token', async () => {
     const root = await fresh('snapshot.take')
     await carryOut({ root, order: order() })
     chmodSync(`${root}/etc/rancher/k3s/drover-server-token`, 0o600)
@@ -166,7 +166,7 @@ describe('snapshot.take', () => {
     expect(readFileSync(`${root}${SNAPSHOTS}/first/meta.json`, 'utf8')).toBe(before)
   })
 
-  it('leaves the datastore as it was', async () => {
+  it('leaves the datastore unchanged', async () => {
     const root = await fresh('snapshot.take')
     const before = readFileSync(`${root}${STATE_DB}`)
     await carryOut({ root, order: order() })

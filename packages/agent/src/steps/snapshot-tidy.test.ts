@@ -14,7 +14,7 @@ const folders = (root: string): readonly string[] =>
   readdirSync(`${root}${SERVER}`).filter((name) => name.startsWith('db'))
 
 describe('snapshot.tidy', () => {
-  it('removes what is old, tells what it was, and leaves the rest', async () => {
+  it('removes and reports old snapshots and rollback copies, and keeps the rest', async () => {
     const root = await fresh('snapshot.tidy')
     expect(await carryOut({ root, order: order() })).toMatchObject({
       type: 'DONE',
@@ -26,7 +26,7 @@ describe('snapshot.tidy', () => {
     ])
   })
 
-  it('follows the link that a datastore on another disk had, but never to the one in use', async () => {
+  it('follows the symlink of a rollback copy on another disk, unless it points to the live datastore', async () => {
     const root = await fresh('snapshot.tidy')
     renameSync(`${root}${SERVER}/db.before-2`, `${root}/ssd`)
     symlinkSync(`${root}/ssd`, `${root}${SERVER}/db.before-2`)
@@ -43,7 +43,7 @@ describe('snapshot.tidy', () => {
     expect(readdirSync(`${shared}/ssd`)).toContain('state.db')
   })
 
-  it('does nothing where as many may stay', async () => {
+  it('removes nothing when the retention count covers everything', async () => {
     const root = await fresh('snapshot.tidy')
     expect(await carryOut({ root, order: order({ keep: 2 }) })).toMatchObject({
       type: 'DONE',
@@ -52,7 +52,7 @@ describe('snapshot.tidy', () => {
     expect([snapshots(root).length, folders(root).length]).toEqual([3, 3])
   })
 
-  it('goes by when the data was written last, whatever its folder says', async () => {
+  it("ages a rollback copy by its newest file, not by the directory's mtime", async () => {
     const root = await fresh('snapshot.tidy')
     writeFileSync(`${root}${SERVER}/db.before-2/state.db-wal`, '')
     utimesSync(`${root}${SERVER}/db.before-2`, 1, 1)
@@ -62,7 +62,7 @@ describe('snapshot.tidy', () => {
     })
   })
 
-  it('touches no data that a restore has just set aside, and nothing of another cluster', async () => {
+  it('keeps the rollback copy of a restore in progress, and refuses an order for another cluster', async () => {
     const root = await fresh('snapshot.tidy')
     writeFileSync(
       `${root}/var/lib/drover/claim.json`,

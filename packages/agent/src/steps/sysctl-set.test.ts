@@ -15,7 +15,7 @@ const give = (root: string, name: string, value: number): void =>
 const before = (root: string): unknown => JSON.parse(readFileSync(`${root}${DROVER.sysctlBefore}`, 'utf8'))
 
 describe('sysctl.set', () => {
-  it('sets what differs, keeps it over a boot, and notes what was there', async () => {
+  it('sets the values that differ, persists them across boots, and records the originals', async () => {
     const root = await fresh('sysctl.set')
     give(root, 'kernel/panic', 60)
     const end = await carryOut({ root, order: order() })
@@ -37,7 +37,7 @@ describe('sysctl.set', () => {
     })
   })
 
-  it('done again after somebody changed a value, still knows what was there at first', async () => {
+  it('keeps the first recorded originals when it runs again after a manual change', async () => {
     const root = await fresh('sysctl.set')
     give(root, 'kernel/panic', 60)
     await carryOut({ root, order: order() })
@@ -49,7 +49,7 @@ describe('sysctl.set', () => {
     expect(before(root)).toMatchObject({ 'kernel.panic': 60 })
   })
 
-  it('changes nothing where the kernel lacks one of them', async () => {
+  it('changes nothing when the kernel lacks one of the sysctls', async () => {
     const root = await fresh('sysctl.set')
     rmSync(`${root}/proc/sys/vm/panic_on_oom`)
     expect(await carryOut({ root, order: order() })).toMatchObject({
@@ -60,7 +60,7 @@ describe('sysctl.set', () => {
     expect(existsSync(`${root}${DROVER.sysctlBefore}`)).toBe(false)
   })
 
-  it('is undone where the kernel does not take a value', async () => {
+  it('rolls back when a value does not take effect', async () => {
     const root = await fresh('sysctl.set')
     const host = hostOf(root)
     const refusing = standIn(host, {
@@ -81,7 +81,7 @@ describe('sysctl.set', () => {
     )
   })
 
-  it('says which value the kernel does not take', async () => {
+  it('names the value that the kernel rejects', async () => {
     const root = await fresh('sysctl.set')
     const path = `${root}/proc/sys/kernel/panic`
     rmSync(path)
@@ -93,8 +93,8 @@ describe('sysctl.set', () => {
   })
 })
 
-describe('the uninstall of k3s', () => {
-  it('puts back what was there, but no value that somebody has set since', async () => {
+describe('sysctls on k3s.uninstall', () => {
+  it('restores the original sysctls, except those changed manually since', async () => {
     const root = await fresh('k3s.uninstall')
     give(root, 'kernel/panic', 60)
     expect(await carryOut({ root, order: orderOf('k3s.uninstall') })).toMatchObject({ type: 'DONE' })
@@ -106,7 +106,7 @@ describe('the uninstall of k3s', () => {
     )
   })
 
-  it('does so too where nothing but the values was set', async () => {
+  it('restores the original sysctls even if k3s itself was never installed', async () => {
     const root = await fresh('sysctl.set')
     await carryOut({ root, order: order() })
     const end = await carryOut({ root, order: orderOf('k3s.uninstall') })

@@ -15,7 +15,7 @@ const order = (vip: StepParams<'vip.set'>['vip'] = PART, place = 0): TypedOrder 
   ({ ...orderOf('vip.set', place), params: { ...P, vip } }) as TypedOrder
 
 describe('vip.set', () => {
-  it('gives keepalived settings and a service of its own, and tells of it', async () => {
+  it('installs a keepalived config and service, and reports them in the facts', async () => {
     const root = await fresh('vip.set')
     expect(await readVip(hostOf(root))).toEqual({ text: null, holds: false, lacks: null })
     expect(await carryOut({ root, order: order() })).toMatchObject({
@@ -31,7 +31,7 @@ describe('vip.set', () => {
     expect(await readVip(host)).toEqual({ text: vipText(PART), holds: true, lacks: null })
   })
 
-  it('has a keepalived that runs read other servers anew, without a restart', async () => {
+  it('reloads a running keepalived instead of restarting it when the peers change', async () => {
     const root = await fresh('vip.set')
     await carryOut({ root, order: order() })
     const asked: string[] = []
@@ -54,7 +54,7 @@ describe('vip.set', () => {
     expect(readFileSync(`${root}${VIP.config}`, 'utf8')).toContain('        10.0.0.14\n')
   })
 
-  it('leaves nothing where the host has no part in it any more', async () => {
+  it('removes all files when the host no longer shares the virtual IP', async () => {
     const root = await fresh('vip.set')
     const before = pictureOf(root)
     await carryOut({ root, order: order() })
@@ -66,7 +66,7 @@ describe('vip.set', () => {
     expect(pictureOf(root)).toMatchObject(before)
   })
 
-  it('tells what somebody changed, stopped or removed as a part that is to be given again', async () => {
+  it('reports the virtual IP as unconfigured when keepalived is stopped or its config was changed', async () => {
     const root = await fresh('vip.set')
     await carryOut({ root, order: order() })
     await hostOf(root).units.stop(VIP.unit)
@@ -77,7 +77,7 @@ describe('vip.set', () => {
     expect(await readVip(hostOf(root))).toMatchObject({ text: null })
   })
 
-  it('tells who has an address that a pod keeps, by the manifest of that', async () => {
+  it('reports whether the host holds a pod-managed virtual IP, using the address in its manifest', async () => {
     const root = await fresh('vip.set')
     const path = `${root}${manifestPath(VIP.manifest)}`
     mkdirSync(dirname(path), { recursive: true })
@@ -96,7 +96,7 @@ describe('vip.set', () => {
     expect(await readVip(hostOf(root))).toMatchObject({ text: null, holds: false })
   })
 
-  it('names the packages that are missing, and touches no service of somebody else', async () => {
+  it('names missing packages, and does not overwrite a unit that Drover did not write', async () => {
     const root = await fresh('vip.set')
     rmSync(`${root}/usr/sbin/keepalived`)
     expect(await readVip(hostOf(root))).toMatchObject({ lacks: 'keepalived' })

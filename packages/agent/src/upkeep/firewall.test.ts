@@ -27,11 +27,11 @@ test.each([
   ['expired', state({ active: held(kept), expired: true }), kept],
   ['expired', state({ expired: true }), null],
   [null, state({ active: held(other) }), null],
-])('%s: %j', (wanted, now, held_) => {
+])('detects drift %s in firewall state %j', (wanted, now, held_) => {
   expect(judge(now, held_)).toBe(wanted)
 })
 
-test('the kept rules come back after somebody flushed them, and the fact says how often', async () => {
+test('restores the committed rules after a flush and reports the repair count, unless vetoed', async () => {
   const root = newRoot()
   roots.push(root)
   const host = hostOf(root)

@@ -8,7 +8,7 @@ const NETWORK = { name: 'cbr0', cniVersion: '1.0.0', plugins: [{ type: 'flannel'
 const WEB = { HostPort: 80, ContainerPort: 8080, Protocol: 'tcp', HostIP: '' }
 const RESULT = { ips: [{ address: '10.42.1.2/24' }] }
 
-it('maps the ports of those pods again that run and are missing in the chain', async () => {
+it('restores hostPort rules only for running pods that are missing from the chain', async () => {
   const root = newRoot()
   onTestFinished(() => dropRoot(root))
   for (const folder of ['var/lib/cni/results', 'run/netns'])

@@ -58,7 +58,7 @@ const keeping = () => {
   return { world, ...kept }
 }
 
-test('what is gone is put right at once, said, counted, and told as it is then', async () => {
+test('repairs a fault immediately, logs and counts it, and reports the repaired state', async () => {
   const { world, read } = keeping()
   expect(await read()).toEqual({ seen: 'null', repairs: '0' })
   world.fault = 'gone'
@@ -66,7 +66,7 @@ test('what is gone is put right at once, said, counted, and told as it is then',
   expect(world.lines).toEqual(['it was gone'])
 })
 
-test('what may pass is put right at the second look in a row, which comes by itself', async () => {
+test('repairs a possibly transient fault only when a scheduled second check also finds it', async () => {
   const { world, read } = keeping()
   world.fault = 'differs'
   expect(await read()).toEqual({ seen: 'differs', repairs: '0' })
@@ -78,13 +78,13 @@ test('what may pass is put right at the second look in a row, which comes by its
   expect(await read()).toEqual({ seen: 'null', repairs: '1' })
 })
 
-test.each([{ isForbidden: true }, { isAtRest: false }])('nothing is changed where %o', async (change) => {
+test.each([{ isForbidden: true }, { isAtRest: false }])('repairs nothing when %o', async (change) => {
   const { world, read } = keeping()
   Object.assign(world, { fault: 'gone', ...change })
   expect(await read()).toEqual({ seen: 'gone', repairs: '0' })
 })
 
-test('the program that tells of changes runs only while something is kept, and has it looked at', async () => {
+test('runs the monitor program only while there is something to maintain, and checks on its output', async () => {
   const { world, read, stop } = keeping()
   world.isKept = false
   await read()
@@ -102,7 +102,7 @@ test('the program that tells of changes runs only while something is kept, and h
   expect(await read()).toEqual({ seen: 'gone', repairs: '1' })
 })
 
-test('what cannot be put right is said, and the fact is told all the same', async () => {
+test('logs a failed repair and still reports the fact', async () => {
   const { world, read } = keeping()
   Object.assign(world, { fault: 'gone', isBroken: true })
   expect(await read()).toEqual({ seen: 'gone', repairs: '0' })

@@ -36,14 +36,14 @@ const keepRoute = async (host: HostWriter, isAtRest = true): Promise<boolean> =>
   return said.length > 0
 }
 
-describe('the upkeep of the made route', () => {
-  it('does nothing where no order had a route made, or where all is there', async () => {
+describe("drift repair of Drover's default route", () => {
+  it('does nothing when no route was ordered or the routes are intact', async () => {
     const bare = await fresh('route.keep')
     expect(await keepRoute(hostOf(bare))).toBe(false)
     expect(await keepRoute(hostOf(await kept()))).toBe(false)
   })
 
-  it('takes the made routes away when a real one appears, and makes them again when it goes', async () => {
+  it("removes Drover's routes when a real default route appears, and recreates them when it disappears", async () => {
     const root = await kept()
     const before = { picture: pictureOf(root), table: table(root) }
     addRoute(root, REAL_DEFAULT)
@@ -56,7 +56,7 @@ describe('the upkeep of the made route', () => {
     expect({ picture: pictureOf(root), table: table(root) }).toEqual(before)
   })
 
-  it('makes them anew where somebody took the link or the service route away', async () => {
+  it('recreates the routes after the link or the service route is deleted', async () => {
     const root = await kept()
     const before = table(root)
     await hostOf(root).tools.change('ip', ['link', 'delete', 'dev', ROUTE.link])
@@ -68,7 +68,7 @@ describe('the upkeep of the made route', () => {
     expect(table(root)).toBe(before)
   })
 
-  it('takes the link away also where the unit is not what made it', async () => {
+  it('removes the link even if the unit did not create it', async () => {
     const root = await kept()
     await hostOf(root).units.stop(ROUTE.unit)
     addRoute(root, { iface: ROUTE.link, dst: '00000000', mask: '00000000', metric: ROUTE.metric })
@@ -79,7 +79,7 @@ describe('the upkeep of the made route', () => {
     expect(await keepRoute(hostOf(root))).toBe(false)
   })
 
-  it('tells what the host has once it was put right', async () => {
+  it('reports the route state after the repair', async () => {
     const root = await kept()
     const tools = { isAtRest: () => true, follow: () => () => undefined, log: () => undefined }
     await hostOf(root).tools.change('ip', ['link', 'delete', 'dev', ROUTE.link])
@@ -88,7 +88,7 @@ describe('the upkeep of the made route', () => {
     expect(await lookAfter(route)({ host: hostOf(root), ...tools }).read()).toBe('real')
   })
 
-  it('changes nothing while orders are carried out, nor under a VETO or against the policy', async () => {
+  it('changes nothing while an order is running or under a VETO', async () => {
     const root = await kept()
     addRoute(root, REAL_DEFAULT)
     expect(await keepRoute(hostOf(root), false)).toBe(false)

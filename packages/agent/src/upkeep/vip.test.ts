@@ -16,7 +16,7 @@ it.each([
   ['kube-vip is gone', 'vip.set', '', 'left'],
   ['kube-vip runs', 'vip.set', LISTENS, null],
   ['keepalived has taken its place', 'vip.set for none', '', null],
-] as const)('a host that has the address where %s', async (...[, before, sockets, fault]) => {
+] as const)('detects whether a held virtual IP is orphaned when %s', async (...[, before, sockets, fault]) => {
   const bare = hostOf(await fresh(before))
   const stdout = '2: eth0    inet 10.0.0.50/32 scope global eth0'
   const host: HostWriter = {

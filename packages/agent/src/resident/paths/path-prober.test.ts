@@ -26,7 +26,7 @@ const probe = async (asKey = key, change: Partial<ProbedHost> = {}) => {
   return (await createPathProber(loopbackHost(FROM, change)).probe(asked)).paths[0]
 }
 
-it('answers while it is asked to, and gives its ports back after', async () => {
+it('responds to probes while listening, then releases its ports', async () => {
   const prober = far()
   expect((await listen(prober)).ports).toEqual(PORTS)
   expect(await probe()).toMatchObject({
@@ -37,12 +37,12 @@ it('answers while it is asked to, and gives its ports back after', async () => {
   expect(await probe()).toMatchObject({ ports: ['refused', 'refused'], underlay: null })
 })
 
-it('is silent to a datagram with another key', async () => {
+it('ignores datagrams with the wrong probe key', async () => {
   await listen(far())
   expect((await probe(randomUUID()))?.ports).toEqual(['open', 'timeout'])
 })
 
-it("takes none of k3s's ports where k3s has run or an order is open, and tells when it gave them back early", async () => {
+it("does not bind k3s's ports if k3s has run or an order is open, and reports ports that it released early", async () => {
   expect((await listen(far({ hasK3s: async () => true }))).ports).toEqual([])
   expect((await listen(far(), 20_000, false)).ports).toEqual([])
   const prober = far()
@@ -51,7 +51,7 @@ it("takes none of k3s's ports where k3s has run or an order is open, and tells w
   expect((await listen(prober, 0)).ports).toEqual([])
 })
 
-it('finds to the byte what a path drops in silence, and believes a router that names less', async () => {
+it('finds the exact MTU of a path that drops packets silently, and prefers a lower MTU reported by a router', async () => {
   const narrow = createSocket('udp4').on('message', (data, from) => {
     if (data.length + 28 <= 1_397) narrow.send(data.subarray(0, 38), from.port, from.address)
   })

@@ -34,8 +34,8 @@ it.each<readonly [string, Seen, boolean]>([
   ['gets a larger limit', { full: [OWN], dropIn: LARGER }, false],
   ['has much free inside, but another member is full too', { full: [OWN, OTHER], usedMb: 1900 }, true],
   ['gets a larger limit, but only another member is full', { full: [OTHER], dropIn: LARGER }, true],
-])('a server whose etcd %s', async (_what, seen, wanted) => expect(await isRefused(seen)).toBe(wanted))
+])('decides whether to restart a server whose etcd %s', async (_what, seen, wanted) => expect(await isRefused(seen)).toBe(wanted))
 
-it('a server whose etcd does not answer may be restarted', async () => {
+it('allows restarting a server whose etcd does not respond', async () => {
   expect(await againstFull(hostOf(await fresh('etcd.promote'), () => null))).toBeNull()
 })

@@ -17,17 +17,17 @@ const said = async (members: string, leader: string | null = '0'): Promise<strin
   return (await againstQuorum({ etcd }))?.said ?? null
 }
 
-it.each(['up', 'up up', 'up up up', 'up up up up down'])('a restart goes ahead among %s', async (members) => {
+it.each(['up', 'up up', 'up up up', 'up up up up down'])('allows a restart when the etcd members are %s', async (members) => {
   expect(await said(members)).toBeNull()
 })
 
-it('is refused with the arithmetic where writes hang on its vote', async () => {
+it('refuses a restart that would lose quorum, and reports the voter counts', async () => {
   expect(await said('up up down learner')).toBe(
     'its restart would leave 1 of 3 etcd voters, and it takes 2 (silent: s2)',
   )
   expect(await said('up down up down up')).toContain('2 of 5 etcd voters, and it takes 3 (silent: s1, s3)')
 })
 
-it('goes ahead where the quorum is lost already', async () => {
+it('allows a restart when quorum is already lost', async () => {
   expect(await said('up down down', null)).toBeNull()
 })

@@ -57,7 +57,7 @@ it.each<[string, number, readonly string[]]>([
   ['vxlan', 101, ['link delete flannel-wg', ...OF_HOST_GW]],
   ['host-gw', 99, []],
   ['extension', 101, []],
-])('after a start with %s, told at %i, what other backends left goes', async (type, at, wanted) => {
+])("removes only other backends' leftovers when flannel's config names %s and has mtime %i", async (type, at, wanted) => {
   expect(await cleared(type, at)).toEqual(wanted)
 })
 
@@ -71,7 +71,7 @@ it.each<[string, object, boolean]>([
   ['an agent whose servers changed what it takes over', { role: 'agent', shared: 2 }, true],
   ['an agent that has it already', { role: 'agent', shared: 1 }, false],
   ['an agent of a cluster where nothing ever changed', { role: 'agent' }, false],
-])('%s', async (_what, about, may) => {
+])('predicts whether the flannel backend changes for %s', async (_what, about, may) => {
   const {
     role,
     shared,

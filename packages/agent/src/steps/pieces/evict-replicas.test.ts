@@ -84,8 +84,8 @@ const contextOf = (more: object = {}): StepContext<'node.drain'> => {
   }
 }
 
-describe('the drain of a host that leaves', () => {
-  it('has the last replica rebuilt elsewhere before it evicts any pod', async () => {
+describe('draining a departing host with Longhorn replicas', () => {
+  it('waits for the last replica to be rebuilt elsewhere before evicting any pod', async () => {
     const { host, state } = await withLonghorn([replica('pvc-1', 'two')])
     state.onPause = () => {
       expect(state.node).toMatchObject({ spec: { allowScheduling: false, evictionRequested: true } })
@@ -102,7 +102,7 @@ describe('the drain of a host that leaves', () => {
     ['has failed', replica('pvc-1', 'one', { failedAt: AT })],
     ['is on a Node that is down', replica('pvc-1', 'down')],
     ['is on a Node that leaves too', replica('pvc-1', 'leaving')],
-  ])('names the volume and evicts no pod, even by force, where the other replica %s', async (_how, other) => {
+  ])('names the volume and evicts no pod, even when forced, if the other replica %s', async (_how, other) => {
     const { host, state } = await withLonghorn([other, replica('pvc-1', 'two'), replica('pvc-2', 'one')])
     await expect(nodeDrain.apply(host, contextOf({ force: true }), NOTES)).rejects.toMatchObject({
       code: 'node.last-replica',
@@ -127,7 +127,7 @@ describe('the drain of a host that leaves', () => {
     expect(state.verbs).toEqual([])
   })
 
-  it('takes its request back when it is undone, but only once no last replica is being moved', async () => {
+  it('cancels the eviction request on undo, but only once no last replica is being moved', async () => {
     const { host, state } = await withLonghorn([replica('pvc-1', 'two')])
     const undo = nodeDrain.undo as Exclude<typeof nodeDrain.undo, string>
     await expect(nodeDrain.apply(host, contextOf(), NOTES)).rejects.toThrow('The eviction continues')
@@ -138,7 +138,7 @@ describe('the drain of a host that leaves', () => {
     expect(state.node).toEqual(OPEN)
   })
 
-  it("leaves an operator's own eviction as it is", async () => {
+  it('leaves an eviction requested by the operator unchanged', async () => {
     const { host, state } = await withLonghorn([replica('pvc-1', 'two'), replica('pvc-1', 'one')])
     state.node = { metadata: {}, spec: { allowScheduling: false, evictionRequested: true } }
     await nodeDrain.apply(host, contextOf(), NOTES)
@@ -146,7 +146,7 @@ describe('the drain of a host that leaves', () => {
   })
 })
 
-it('the drain for an upgrade moves no replica, and names the volumes that force would take offline', async () => {
+it('moves no replica when draining for an upgrade, and names the volumes that forcing would take offline', async () => {
   const { root, host, state } = await withLonghorn([replica('pvc-1', 'two')])
   changeWorld(root, ({ drainWords }) => void drainWords.push(HELD, HELD, HELD))
   await expect(nodeDrain.apply(host, contextOf({ returns: true }), NOTES)).rejects.toThrow(
@@ -155,7 +155,7 @@ it('the drain for an upgrade moves no replica, and names the volumes that force 
   expect(state.verbs).not.toContain('patch')
 })
 
-it('a server reports the volumes by the Nodes that have their data', async () => {
+it('reports Longhorn volumes grouped by the Nodes that hold their data', async () => {
   const { host, state } = await withLonghorn([
     ...['one', 'two'].map((name) => replica('pvc-2', name)),
     replica('pvc-1', 'two'),

@@ -46,7 +46,7 @@ const isTrusted = async (trusted: Ca, { certificates, keys }: Ca): Promise<boole
   }
 }
 
-it('is trusted by hosts that have the old CA, and trusts their certificates, twice in a row', async () => {
+it('creates a CA that is mutually trusted with its predecessor, over two rotations', async () => {
   const first = await firstCa()
   const second = await next(first)
   const third = await next(second)
@@ -57,7 +57,7 @@ it('is trusted by hosts that have the old CA, and trusts their certificates, twi
   expect(await isTrusted(third, first)).toBe(false)
 })
 
-it("isn't made where another one has signed the old CA and kept the key", async () => {
+it("returns null when the old CA's root key is not available", async () => {
   const [ca, other] = [await next(await firstCa()), await firstCa()]
   const [own = ''] = ca.keys.split(/(?<=-----END EC PRIVATE KEY-----\n)/)
   expect(await nextCa({ certificates: ca.certificates, keys: own }, 'k3s-server', Date.now())).toBeNull()

@@ -60,7 +60,7 @@ const isKept = (root: string): boolean => existsSync(`${root}${SERVER}/db.before
 const resets = (root: string): number => ledgerOf(root).filter((line) => line === 'reset').length
 
 describe('k3s.restore on etcd', () => {
-  it('has k3s make a cluster of one out of the snapshot, keeps the data before whole and starts nothing', async () => {
+  it('creates a one-member cluster from the snapshot, keeps the old data, and leaves k3s stopped', async () => {
     const root = await fresh()
     expect(await carryOut({ root, order: order() })).toMatchObject({
       type: 'DONE',
@@ -76,7 +76,7 @@ describe('k3s.restore on etcd', () => {
     expect((await hostOf(root).units.state('drover-k3s-reset-2')).load).toBe('not-found')
   })
 
-  it('gives k3s the token on a host that was no server yet', async () => {
+  it('writes the token file on a host that was not a server before', async () => {
     const root = await fresh()
     rmSync(`${root}${SERVER}/token`, { force: true })
     expect(await carryOut({ root, order: order() })).toMatchObject({ type: 'DONE' })
@@ -84,7 +84,7 @@ describe('k3s.restore on etcd', () => {
     expect(statSync(`${root}${SERVER}/token`).mode & 0o777).toBe(0o600)
   })
 
-  it('asks k3s for a cluster of its own whatever server its settings name', async () => {
+  it('runs the cluster reset with an empty --server flag', async () => {
     const root = await fresh()
     const asked: (readonly string[])[] = []
     const host = hostOf(root)
@@ -104,7 +104,7 @@ describe('k3s.restore on etcd', () => {
     ])
   })
 
-  it('goes back to the data before where k3s does not take the snapshot, and says why in its words', async () => {
+  it("rolls back and reports k3s's error when k3s rejects the snapshot", async () => {
     const root = await fresh()
     changeWorld(
       root,
@@ -124,7 +124,7 @@ describe('k3s.restore on etcd', () => {
     ]).toEqual([false, false, true, 1, 'active true'])
   })
 
-  it('touches nothing where the snapshot is of the other datastore', async () => {
+  it('refuses a snapshot of the other datastore type and changes nothing', async () => {
     const root = await fresh()
     expect(await carryOut({ root, order: order({ datastore: 'sqlite' }) })).toMatchObject({
       type: 'FAILED',
@@ -149,7 +149,7 @@ describe('k3s.restore on etcd', () => {
   }
 
   it.each(['before', 'after', 'power'] as const)(
-    'reaches the same end when it is killed around any of its changes (%s)',
+    'reaches the same result when killed around any of its changes (%s)',
     async (when) => {
       const changes = await countOf()
       expect(changes).toBeGreaterThan(5)

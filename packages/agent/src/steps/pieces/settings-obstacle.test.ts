@@ -10,7 +10,7 @@ const NODE = JSON.stringify({
   status: { addresses: [], nodeInfo: { kubeletVersion: 'v1.36.2+k3s1' } },
 })
 
-it('stops the adoption of a k3s that runs with other settings than the plan compared', async () => {
+it('blocks adoption when k3s runs with other settings than the plan compared', async () => {
   const host = createFakeHost({ root: await fresh('k3s.adopt'), answer: () => ({ status: 200, body: NODE }) })
   const params = PARAMS['k3s.adopt']
   expect(await settingsObstacle(host, { ...params, running: { disable: ['traefik'] } })).toBeNull()

@@ -38,7 +38,7 @@ const changing = (root: string, then: (url: string) => LoopbackAnswer | null | u
 }
 
 describe('snapshot.take on etcd', () => {
-  it('keeps what the member gives, with revision, leader and members', async () => {
+  it("stores the member's snapshot with its revision, leader and member list", async () => {
     const root = await fresh()
     const end = await carryOut({ root, order })
     const meta = SnapshotSchema.parse(JSON.parse(readFileSync(`${root}${SNAPSHOTS}/first/meta.json`, 'utf8')))
@@ -60,7 +60,7 @@ describe('snapshot.take on etcd', () => {
     expect(statSync(`${root}${SNAPSHOTS}/first/etcd.db`).mode & 0o777).toBe(0o600)
   })
 
-  it('is degraded where the member is not healthy: it counts what it has by itself', async () => {
+  it('marks the snapshot as degraded and counts objects locally when the member is unhealthy', async () => {
     const root = await fresh()
     setHealth(root, false)
     expect(await carryOut({ root, order })).toMatchObject({
@@ -69,7 +69,7 @@ describe('snapshot.take on etcd', () => {
     })
   })
 
-  it('is degraded where another member leads afterwards', async () => {
+  it('marks the snapshot as degraded when the leader changes during the copy', async () => {
     const root = await fresh()
     const status = JSON.stringify({ header: { member_id: OWN, revision: '15' }, leader: '7', raftIndex: '9' })
     const host = changing(root, (url) =>
@@ -84,7 +84,7 @@ describe('snapshot.take on etcd', () => {
     })
   })
 
-  it('is degraded where the member has gone silent meanwhile', async () => {
+  it('marks the snapshot as degraded when the member stops responding during the copy', async () => {
     const root = await fresh()
     expect(await carryOut({ root, order, host: changing(root, () => null) })).toMatchObject({
       type: 'DONE',
@@ -92,7 +92,7 @@ describe('snapshot.take on etcd', () => {
     })
   })
 
-  it('is refused by a learner', async () => {
+  it('refuses to snapshot a learner', async () => {
     const root = await fresh()
     changeWorld(
       root,
@@ -111,7 +111,7 @@ describe('snapshot.take on etcd', () => {
       (root) =>
         changeWorld(root, ({ units }) => void Object.assign(units['k3s'] ?? {}, { active: 'inactive' })),
     ],
-  ])('is refused where the host %s', async (_what, harm) => {
+  ])('refuses when the host %s', async (_what, harm) => {
     const root = await fresh()
     harm(root)
     expect(await carryOut({ root, order })).toMatchObject({
@@ -123,7 +123,7 @@ describe('snapshot.take on etcd', () => {
   })
 
   it.each(['etcd.copy', 'snapshot.damaged', 'step.space'] as const)(
-    'keeps nothing of a copy that ends with %s, and all that was there',
+    'leaves no partial snapshot when the copy fails with %s',
     async (code) => {
       const root = await fresh()
       expect(await carryOut({ root, order: orderOf('snapshot.take') })).toMatchObject({ type: 'FAILED' })
@@ -141,7 +141,7 @@ describe('snapshot.take on etcd', () => {
     },
   )
 
-  it('says how much space is missing, by what the member has', async () => {
+  it("reports missing disk space based on the size of etcd's database", async () => {
     const root = await fresh()
     const host = hostOf(root)
     const stat: HostWriter['files']['stat'] = async (path) => {

@@ -37,7 +37,7 @@ describe('k3s.config on a running server', () => {
     },
   )
 
-  it('takes the token of a later revision, and then refuses the earlier one, also before the restart', async () => {
+  it('accepts the token of a later revision, then refuses the earlier one even before k3s restarts', async () => {
     await run('k3s.config', { secrets: OTHER, params: { held: { 'server-token': 1 } } })
     expect(await run('k3s.config')).toMatchObject(REFUSED)
     expect(tokenIn(K3S.serverToken)).toBe('another')
@@ -46,7 +46,7 @@ describe('k3s.config on a running server', () => {
   it.each([
     ['for a snapshot restore', 2, []],
     ['after its data was set aside', 1, [DROVER.wasActive]],
-  ])('takes an earlier token %s', async (_, incarnation, removed) => {
+  ])('accepts an earlier token %s', async (_, incarnation, removed) => {
     await run('k3s.config', { secrets: OTHER, params: { held: { 'server-token': 1 } } })
     putOwnTokens(host.root)
     for (const path of removed) rmSync(host.root + path)

@@ -33,7 +33,7 @@ beforeEach(async () => {
 })
 afterEach(() => dropRoot(on.root))
 
-it('leaves the links of the running k3s alone until its turn, and a plugin that is no link for good', async () => {
+it("leaves the running k3s's symlinks unchanged until activation, and never replaces a user's plugin", async () => {
   expect([target('current'), target('cni/bridge')]).toEqual([`${DATA}/old`, `${DATA}/old/bin/cni`])
   rmSync(`${on.root}${DATA}/cni/portmap`)
   writeFileSync(`${on.root}${DATA}/cni/portmap`, 'their own')
@@ -53,7 +53,7 @@ it('leaves the links of the running k3s alone until its turn, and a plugin that 
 it.each([
   ['is of another binary', 'other', () => undefined],
   ['may have been cut short by a boot', 'hash', () => rmSync(`${on.root}/run/drover/k3s-unpacked`)],
-])('drops what %s', async (_, sha256, happen) => {
+])('discards a pre-unpacked release that %s', async (_, sha256, happen) => {
   happen()
   await takeUnpacked(hostOf(on.root), sha256)
   expect(target('current')).toBe(`${DATA}/old`)
