@@ -1,9 +1,9 @@
 import { etcdArgs, type ExistingK3s, K3S_ETCD_TIMING, type K3sConfig, type Role } from '@drover/protocol'
 
-/** Settings of k3s by flag name. */
+/** k3s settings, keyed by flag name. */
 export type Flags = Readonly<Record<string, readonly string[]>>
 
-/** What k3s falls back on for a host's name and addresses when no flag sets them. */
+/** The node name and addresses that k3s uses when no flag sets them. */
 export type HostDefaults = {
   readonly role: Role
   readonly name: string
@@ -33,7 +33,7 @@ export const defaultRanges = (ip: string): Flags =>
     ? { 'cluster-cidr': ['fd00:42::/56'], 'service-cidr': ['fd00:43::/112'] }
     : { 'cluster-cidr': ['10.42.0.0/16'], 'service-cidr': ['10.43.0.0/16'] }
 
-/** A config file as flags. */
+/** Converts a k3s config file to flags. */
 export const flagsOf = (config: K3sConfig): Flags =>
   Object.fromEntries(Object.entries(config).map(([flag, value]) => [flag, [value].flat().map(String)]))
 
@@ -45,7 +45,7 @@ const argName = (arg: string): string => arg.replace(/[+-]?(?:=.*)?$/s, '')
 
 const UNORDERED: readonly string[] = ['disable', 'node-label', 'node-taint', 'tls-san']
 
-/** Values in one spelling and order, so that two lists with the same effect are equal. */
+/** Normalizes the spelling and order of a flag's values, so that two lists with the same effect are equal. */
 export const canonical = (flag: string, values: readonly string[]): readonly string[] => {
   if (flag === 'write-kubeconfig-mode') return values.map((mode) => mode.replace(/^0+/, ''))
   // Order matters only among arguments of the same name.

@@ -1,6 +1,9 @@
 import type { ExistingK3s } from '@drover/protocol'
 
-/** A host with the k3s that runs there and isn't Drover's, and the network that its Node's address is in. */
+/**
+ * A host that runs a k3s not yet managed by Drover. `network` is the network that contains its Node's
+ * address.
+ */
 export type FoundHost = {
   readonly name: string
   readonly existing: ExistingK3s

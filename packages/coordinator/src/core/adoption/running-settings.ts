@@ -13,7 +13,7 @@ import {
  * then compared with the running ones, and whatever still differs is reported.
  */
 
-/** One host's k3s, and the drop-in that the spec gives it. */
+/** The k3s running on one host, and the config drop-in that the spec would give it. */
 export type Compared = {
   readonly existing: ExistingK3s
   readonly wanted: K3sConfig
@@ -23,14 +23,14 @@ export type Compared = {
   readonly serverUrls: readonly string[]
 }
 
-/** A setting that is different at the next start. An empty list means that it isn't set. */
+/** A k3s setting whose value will differ at the next start. An empty list means that it isn't set. */
 export type Change = {
   readonly flag: string
   readonly from: readonly string[]
   readonly to: readonly string[]
 }
 
-/** The result of the comparison. */
+/** How k3s's settings after adoption differ from the running ones. */
 export type Differences = {
   /** The content of 60-adopted.yaml. */
   readonly kept: K3sConfig
@@ -38,9 +38,9 @@ export type Differences = {
   readonly listed: readonly Change[]
   /** Settings that the spec would change; they stop the adoption. */
   readonly conflicts: readonly string[]
-  /** Settings whose values a config file of Drover's can't hold; they stop it too. */
+  /** Settings whose values can't be written to Drover's config files. They also stop the adoption. */
   readonly unwritable: readonly string[]
-  /** A dual-stack host would start with one address, and exit. */
+  /** True if a dual-stack host would start with only one address, which makes k3s exit. */
   readonly lacksSecondAddress: boolean
 }
 
@@ -88,7 +88,10 @@ const isHarmless = (
   return flag === 'node-ip' && isDerived && isDualStack(existing) === false && to.join() === existing.ip
 }
 
-/** The values that keep a setting as it runs; undefined where the spec asks for something else. */
+/**
+ * Returns the values that preserve a setting's running value, or undefined if the spec asks for a different
+ * one.
+ */
 const valuesToKeep = (
   { flag, from, to }: Change,
   { existing, wanted }: Compared,
@@ -111,12 +114,13 @@ const isWritable = (values: readonly string[]): boolean =>
 export const compareSettings = (compared: Compared): Differences => {
   const { existing, wanted, defaultInterface: iface } = compared
   const host: HostDefaults = { role: existing.role, name: existing.node, ips: addressesOf(existing), iface }
-  // The Node's name is what `node-name` and `with-node-id` have resulted in, and has a finding of its own.
+  // The Node's name already reflects `node-name` and `with-node-id`, and a separate finding checks it.
   const settingsOf = (flags: Flags): Flags =>
     effectiveSettings({ ...comparable(flags), 'node-name': [existing.node] }, host)
   const running = settingsOf(existing.flags)
   const outsideSpec = Object.entries(existing.flags).filter(([flag]) => wanted[flag] === undefined)
-  // With the flags outside the spec in place, since other values are derived from them.
+  // The second comparison includes the flags that the spec doesn't set, because k3s derives other values from
+  // them.
   const candidates = [
     ...changesBetween(running, settingsOf(flagsOf(wanted))).filter(({ flag }) => wanted[flag] === undefined),
     ...changesBetween(running, settingsOf({ ...Object.fromEntries(outsideSpec), ...flagsOf(wanted) })),

@@ -9,7 +9,7 @@ import type { FoundHost } from './found-host.ts'
 type Part = { readonly labels?: Record<string, string>; readonly taints?: readonly object[] }
 type Options = Readonly<Record<string, ConfigValue>>
 
-/** What of the hosts' settings a spec can say: for all of them, for the servers, for the agents. */
+/** The host settings that a spec can express: for all hosts, for servers and for agents. */
 export type Shared = {
   readonly options: Options
   readonly serverOptions: Options
@@ -28,7 +28,10 @@ const typed = ({ type }: Option, words: readonly string[]): ConfigValue => {
 const textOf = (flag: string, words: readonly string[] | null): string | null =>
   words === null ? null : canonical(flag, words).join('\n')
 
-/** The words of a flag where all of these hosts have the same; null where one differs, or there are none. */
+/**
+ * Returns a flag's values if all these hosts have the same ones. Returns null if they differ or the flag
+ * isn't set.
+ */
 const commonOf = (hosts: readonly FoundHost[], flag: string): readonly string[] | null => {
   const [first, ...others] = hosts.map(({ existing }) => existing.flags[flag] ?? null)
   if (first === undefined || first === null) return null
@@ -63,7 +66,9 @@ type Groups = { readonly servers: readonly FoundHost[]; readonly agents: readonl
 type Field = 'options' | 'serverOptions' | 'agentOptions'
 type Entry = readonly [field: Field, flag: string, value: ConfigValue]
 
-/** Where in the spec an option goes; nowhere where hosts of one role differ. */
+/**
+ * Chooses the spec field for a k3s option. The option is left out if hosts of the same role disagree on it.
+ */
 const placeOption = ({ servers, agents }: Groups, flag: string, option: Option): readonly Entry[] => {
   const ofServers = isFor(option, 'server') ? commonOf(servers, flag) : null
   const ofAgents = isFor(option, 'agent') ? commonOf(agents, flag) : null
@@ -88,7 +93,7 @@ const optionsOf = (groups: Groups, version: string): Readonly<Record<Field, Opti
   return { options: of('options'), serverOptions: of('serverOptions'), agentOptions: of('agentOptions') }
 }
 
-/** What isn't let through in a spec stays on the hosts. */
+/** Removes the settings that spec validation rejects. They stay in the hosts' own config. */
 const without = (shared: Shared, paths: readonly (readonly PropertyKey[])[]): Shared => {
   const isWrong = (field: string, name: string): boolean =>
     paths.some(([first, second]) => first === field && String(second) === name)
@@ -113,7 +118,7 @@ const wrongIn = (shared: Shared, { version, hasAgents }: { version: string; hasA
   return [...checkOptions(spec), ...checkLabels(spec)].map(({ path }) => path)
 }
 
-/** The settings that the hosts have in common, as far as a spec may say them. */
+/** Returns the settings that the hosts have in common and that a spec allows. */
 export const sharedSettings = (groups: Groups, version: string): Shared => {
   const all: Shared = {
     ...optionsOf(groups, version),
@@ -121,7 +126,7 @@ export const sharedSettings = (groups: Groups, version: string): Shared => {
     agents: partOf(groups.agents),
   }
   const about = { version, hasAgents: groups.agents.length > 0 }
-  // What has the wrong form hides what is not let through.
+  // Two passes are needed, because schema errors hide the errors of the later checks.
   const formed = without(all, wrongIn(all, about))
   return without(formed, wrongIn(formed, about))
 }

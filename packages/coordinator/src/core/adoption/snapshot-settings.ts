@@ -15,7 +15,7 @@ const DESCRIPTORS: ReadonlyMap<string, string> = new Map([
   ),
 ])
 
-/** The field `snapshots` of a spec, as far as k3s's flags set it. */
+/** The part of a spec's `snapshots` field that can be derived from k3s flags. */
 export type SnapshotFields = {
   readonly schedule?: string
   readonly timeZone?: string
@@ -45,14 +45,14 @@ export const snapshotFields = (flags: Flags): SnapshotFields => {
   return { ...scheduleOf(flags), keep: keep < 1 ? MAX_KEEP : Math.min(keep, MAX_KEEP) }
 }
 
-/** What ends when Drover's snapshots replace those of k3s. */
+/** The k3s snapshot behaviour that is lost when Drover's snapshots replace it. */
 export type SnapshotLosses = {
   readonly uploadsToS3: boolean
   /** Snapshot flags that have no effect afterwards, as `name=value`. */
   readonly flags: readonly string[]
 }
 
-/** Compares the snapshots of k3s with those of a spec; null where k3s takes none. */
+/** Compares k3s's snapshot settings with a spec's. Returns null if k3s's snapshots are disabled. */
 export const snapshotLosses = (flags: Flags, snapshots: ClusterSpec['snapshots']): SnapshotLosses | null => {
   if (flags['etcd-disable-snapshots']?.join() === 'true') return null
   const { schedule, timeZone } = scheduleOf(flags)

@@ -6,12 +6,12 @@ import type { FoundHost } from './found-host.ts'
 import { sharedSettings } from './shared-settings.ts'
 import { snapshotFields } from './snapshot-settings.ts'
 
-/** What is known of the spec to write beside what runs. */
+/** The inputs for an adopted cluster's spec that don't come from the running k3s. */
 export type SpecAbout = {
   readonly cluster: string
   /**
-   * The hash that the coordinator would install for this version; null: it knows none. Where it isn't that of
-   * the binary that runs, the spec names that one.
+   * The hash that the coordinator would install for this version, or null if unknown. If the running binary
+   * has a different hash, the spec pins that one.
    */
   readonly sha256: Readonly<Record<'amd64' | 'arm64', string | null>>
   readonly archOf: (name: string) => 'amd64' | 'arm64'
@@ -19,7 +19,7 @@ export type SpecAbout = {
 
 const byName = (a: FoundHost, b: FoundHost): number => (a.name < b.name ? -1 : 1)
 
-/** Who made the cluster comes first: it names no server to join. */
+/** Sorts the first server to the front. It is the one without a `server` flag. */
 const serversIn = (hosts: readonly FoundHost[]): readonly FoundHost[] => {
   const joined = ({ existing: { flags } }: FoundHost): number => Number(flags['server'] !== undefined)
   return hosts
@@ -54,7 +54,9 @@ const networkOf = (hosts: readonly FoundHost[], first: ExistingK3s): Record<stri
   return { ...(node === '' || others.length > 0 ? {} : { node }), ...Object.fromEntries(ranges) }
 }
 
-/** The name or address by which agents find the servers, where it is none of the servers' own. */
+/**
+ * Returns the name or address that hosts use to reach the API, or null if it belongs to one of the servers.
+ */
 const endpointOf = (servers: readonly FoundHost[], agents: readonly FoundHost[]): string | null => {
   const urls = [...agents, ...servers].flatMap(({ existing }) => existing.flags['server'] ?? [])
   const own = new Set(servers.flatMap(({ name, existing }) => [name, existing.node, existing.ip]))
@@ -64,7 +66,7 @@ const endpointOf = (servers: readonly FoundHost[], agents: readonly FoundHost[])
 
 const isEven = (count: number): boolean => count > 0 && count % 2 === 0
 
-/** Each guess is said, at the key that it is about. */
+/** YAML comments that explain each guessed value, keyed by the field's path. */
 const COMMENTS: Readonly<Record<string, string>> = {
   'k3s.sha256': " the binary that runs isn't the release's, or there was nothing to compare it with",
   'network.node': ' the network that the Nodes have their addresses in; new hosts get theirs there',
@@ -84,7 +86,7 @@ const addComments = (doc: Document): void => {
   }
 }
 
-/** Lists of words take one line each, as people write them. */
+/** Writes each list of scalars on one line, as people usually do. */
 const layOut = (doc: Document): void =>
   visit(doc, {
     Seq: (_key, node) => {
@@ -99,8 +101,8 @@ const filled = (fields: Readonly<Record<string, unknown>>): Record<string, unkno
   Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== null && !isEmpty(value)))
 
 /**
- * The spec that says what runs on these hosts, as far as one can say it: what differs from host to host, and
- * what a spec may not say, stays on the hosts. Of the hosts at least one is a server.
+ * Generates the spec YAML for a running k3s cluster, which must have at least one server. Settings that
+ * differ between hosts, or that a spec doesn't allow, stay on the hosts.
  */
 export const writeSpec = (hosts: readonly FoundHost[], about: SpecAbout): string => {
   const servers = serversIn(hosts)

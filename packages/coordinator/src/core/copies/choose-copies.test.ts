@@ -24,7 +24,7 @@ const fact = (name: string, at: number, more: Partial<SnapshotFact> = {}): Snaps
 const on = (...all: readonly SnapshotFact[]): readonly HeldSnapshot[] =>
   all.map((snapshot) => ({ host: HOST, snapshot }))
 const isAsked = (name: string): boolean => name.startsWith('manual-')
-/** Copies that a host brought, of what only it tells. */
+/** Builds backups that one host uploaded and that no other host reported. */
 const by = (from: HostId | null, ...all: readonly SnapshotFact[]): readonly KnownCopy[] =>
   all.map(({ opens: _opens, ...snapshot }) => ({
     snapshot,

@@ -8,49 +8,52 @@ import {
 } from '@drover/protocol'
 import { isMisdated } from './misdated.ts'
 
-/** Copies of what nobody asked for that stay where the spec has no schedule that says how many. */
+/** How many automatic backups are kept when the spec has no snapshot schedule. */
 export const KEPT_WITHOUT_SCHEDULE = 8
-/** How long a copy stays although all that are newer come from one other host. */
+/** How long a backup is protected from pruning by newer backups that all come from a single other host. */
 const WITHOUT_A_SECOND_WORD: Ms = 30 * 86_400_000
 
-/** A snapshot on a host that can be reached. */
+/** A snapshot on a reachable host. */
 export type HeldSnapshot = { readonly host: HostId; readonly snapshot: SnapshotFact }
 
 /**
- * Who says that there was such a snapshot: a person asked for it, two servers told of one of that time, or
- * its host alone.
+ * The evidence that a snapshot is genuine: a user requested it (`asked`), two servers reported one for that
+ * time (`shared`), or only its host reported it (`alone`).
  */
 export type CopyWord = 'asked' | 'shared' | 'alone'
 
-/** A copy that is here, and which host brought it; null where nobody knows any more. */
+/** A stored backup. `from` is the host that uploaded it, or null if that is no longer known. */
 export type KnownCopy = {
   readonly snapshot: Snapshot
   readonly since: Time
   readonly from: HostId | null
   readonly word: CopyWord
-  /** When it was last read to its end; absent: not since the coordinator started. */
+  /** When the backup was last read in full. Omitted if it hasn't been since the coordinator started. */
   readonly checkedAt?: Time
-  /** Why it failed that check. A damaged copy isn't a backup, but its file stays until it is replaced. */
+  /**
+   * Why the integrity check failed. A damaged backup doesn't count as a backup, but its file stays until it
+   * is replaced.
+   */
   readonly damage?: string
 }
 
-/** What decides which copies stay. */
+/** The inputs that decide which backups are kept. */
 export type Retention = {
   readonly now: Time
-  /** How many stay of those that nobody asked for. */
+  /** How many automatic (not user-requested) backups to keep. */
   readonly keep: number
   readonly copies: readonly KnownCopy[]
 }
 
-/** What copies are chosen from. */
+/** The inputs for choosing which snapshots to back up. */
 export type CopyInput = Retention & {
   readonly cluster: string
   readonly held: readonly HeldSnapshot[]
   /** The time on a host's own clock. */
   readonly clockOf: (host: HostId) => Time
-  /** Names of snapshots on hosts that persons asked for. */
+  /** The names of the snapshots that users requested. */
   readonly asked: ReadonlySet<string>
-  /** How often in a row a host did not bring one. */
+  /** How many times in a row the host failed to upload this snapshot. */
   readonly failed: (one: HeldSnapshot) => number
 }
 
@@ -58,8 +61,8 @@ const newestFirst = <T extends Pick<KnownCopy, 'snapshot'>>(all: readonly T[]): 
   all.toSorted((a, b) => b.snapshot.at - a.snapshot.at)
 
 /**
- * True where the copy is of the same occasion: each server of a cluster on etcd takes its own of one time,
- * and one copy of them is enough.
+ * True if both snapshots belong to the same scheduled time. Every etcd server takes its own, and one backup
+ * of them is enough.
  */
 const isSameOccasion = (copy: Snapshot, { datastore, incarnation, token }: Snapshot): boolean =>
   datastore === 'etcd' &&
@@ -67,7 +70,9 @@ const isSameOccasion = (copy: Snapshot, { datastore, incarnation, token }: Snaps
   copy.incarnation === incarnation &&
   copy.token === token
 
-/** An intact copy gives way to another snapshot of its name only where its own host took that, later. */
+/**
+ * An intact backup is replaced by a snapshot of the same name only if the same host took that snapshot later.
+ */
 const mayTakePlace = (copy: KnownCopy | undefined, { host, snapshot }: HeldSnapshot): boolean =>
   copy === undefined ||
   copy.damage !== undefined ||
@@ -77,8 +82,8 @@ const mayTakePlace = (copy: KnownCopy | undefined, { host, snapshot }: HeldSnaps
     !isSameOccasion(copy.snapshot, snapshot))
 
 /**
- * A snapshot that is in the future by its own host's clock is of unknown age, and would be copied again each
- * time it was pruned. It is only wanted where a person asked for it, or there is no other backup.
+ * A snapshot dated in the future by its own host's clock has an unknown age, and would be backed up again
+ * after every pruning. It is backed up only if a user requested it or there is no other backup.
  */
 const isWanted = (
   { cluster, copies, asked, clockOf }: CopyInput,
@@ -89,7 +94,10 @@ const isWanted = (
     asked.has(snapshot.name) ||
     copies.every(({ damage }) => damage !== undefined))
 
-/** Of one name one host brings its snapshot: who failed least, then who has brought none for longest. */
+/**
+ * Picks one host to upload each snapshot name: the one with the fewest failures, then the one whose last
+ * upload is oldest.
+ */
 const bringers = (input: CopyInput): readonly HeldSnapshot[] => {
   const { held, copies, failed } = input
   const byName = new Map(copies.map((copy) => [copy.snapshot.name, copy]))
@@ -114,8 +122,8 @@ const bringers = (input: CopyInput): readonly HeldSnapshot[] => {
 const hasWrongDate = ({ snapshot, since }: KnownCopy): boolean => isMisdated(snapshot, since)
 
 /**
- * The intact copies that are newer than one of a list sorted newest first. A misdated copy never counts
- * against one with a good date, and is older than those that arrived after it.
+ * Returns the intact backups newer than `one`, from a list sorted newest first. A misdated backup never
+ * counts against a correctly dated one, and is older than those that arrived after it.
  */
 const newerThan = (one: KnownCopy, sorted: readonly KnownCopy[]): readonly KnownCopy[] => {
   const place = sorted.indexOf(one)
@@ -127,8 +135,8 @@ const newerThan = (one: KnownCopy, sorted: readonly KnownCopy[]): readonly Known
 }
 
 /**
- * Without those that newer ones have taken the place of: so many as stay must be newer, and not by the word
- * of one other host, however many that tells of.
+ * Drops each automatic backup that has at least `keep` newer ones. During the grace period, the other host
+ * with the most newer backups doesn't count, so one host can't displace the rest.
  */
 const worthKeeping = <T extends KnownCopy>(all: readonly T[], { keep, now }: Retention): readonly T[] => {
   const counted = newestFirst(all.filter(({ word }) => word !== 'asked'))
@@ -142,7 +150,7 @@ const worthKeeping = <T extends KnownCopy>(all: readonly T[], { keep, now }: Ret
   return newestFirst(all.filter((one) => one.word === 'asked' || !isSpare(one)))
 }
 
-/** The snapshots that are to be copied, newest first, each with the host that brings it. */
+/** Returns the snapshots to back up, newest first, each with the host that should upload it. */
 export const missingCopies = (input: CopyInput): readonly HeldSnapshot[] => {
   const coming = bringers(input).map((held) => ({
     held,
@@ -159,29 +167,34 @@ export const missingCopies = (input: CopyInput): readonly HeldSnapshot[] => {
 }
 
 /**
- * The copies that newer copies have taken the place of; a newer snapshot that is not copied yet takes
- * nobody's.
+ * Returns the backups that newer backups have superseded. A snapshot that isn't backed up yet supersedes
+ * nothing.
  */
 export const spareCopies = (input: Retention): readonly KnownCopy[] => {
   const worth = new Set(worthKeeping(input.copies, input))
   return input.copies.filter((copy) => !worth.has(copy))
 }
 
-/** How often in a row a copy did not come about, and since when. */
+/**
+ * The number of consecutive failures to back up a snapshot, and the time that the retry delay counts from.
+ */
 export type CopyTries = { readonly failed: number; readonly at: Time }
 
 const PAUSES: readonly Ms[] = [60_000, 300_000, 900_000, 3_600_000]
 
-/** Whether it is time to try a copy again: after 1, 5 and 15 minutes, then every hour. */
+/** True when a failed backup should be retried: after 1, 5 and 15 minutes, then every hour. */
 export const mayTry = (tries: CopyTries | undefined, now: Time): boolean =>
   tries === undefined || now - tries.at >= (PAUSES[Math.min(tries.failed, PAUSES.length) - 1] ?? 0)
 
-/** A host that may not copy says so for each of its snapshots alike: why, how often in a row, and since when. */
+/**
+ * A host's refusal to upload backups, with its reason and retry state. It applies to all of that host's
+ * snapshots.
+ */
 export type CopyRefusal = CopyTries & { readonly message: string }
 
 const HOUR: Ms = 3_600_000
 const REFUSED: readonly Ms[] = [HOUR, 4 * HOUR, 12 * HOUR, 24 * HOUR]
 
-/** Whether to ask a host again that refused: after 1, 4 and 12 hours, then every day. */
+/** True when a host that refused to upload should be asked again: after 1, 4 and 12 hours, then every day. */
 export const mayAsk = (refusal: CopyRefusal | undefined, now: Time): boolean =>
   refusal === undefined || now - refusal.at >= (REFUSED[Math.min(refusal.failed, REFUSED.length) - 1] ?? 0)

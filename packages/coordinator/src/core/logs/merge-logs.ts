@@ -1,12 +1,12 @@
 import { type ComponentLogs, type LogBegin, type LogLine, type Said, say, type Time } from '@drover/protocol'
 
-/** What a host has of a component, oldest first, or why it gave nothing. */
+/** One host's log lines for a component, oldest first, or the reason why it returned none. */
 export type HostLogs = { readonly host: string } & (
   | { readonly lines: readonly LogLine[]; readonly more: boolean; readonly begins: LogBegin | null }
   | { readonly missing: Said }
 )
 
-/** What was asked for: at most so many lines, of any age (null) or of the last so many seconds. */
+/** A log query: at most `lines` lines from the last `since` seconds, or of any age if `since` is null. */
 export type LogsAsked = {
   readonly component: ComponentLogs['component']
   readonly lines: number
@@ -17,7 +17,7 @@ export type LogsAsked = {
 type Gap = ComponentLogs['gaps'][number]
 type Line = ComponentLogs['lines'][number]
 
-/** The lines of all hosts by their time; where some are missing it says so in their place. */
+/** Merges the log lines of all hosts by time, and marks the places where lines are missing. */
 export const mergeLogs = (hosts: readonly HostLogs[], asked: LogsAsked): ComponentLogs => {
   const given = hosts.flatMap((one) => ('missing' in one ? [] : [one]))
   const all = given.flatMap(linesOf).toSorted((a, b) => a.at - b.at)
@@ -61,5 +61,5 @@ const gapsOf = ({ host, lines, more, begins }: Given, asked: LogsAsked): readonl
   ]
 }
 
-/** `Suppressed 1234 messages from k3s.service` */
+/** Reads the count from a journald line such as `Suppressed 1234 messages from k3s.service`. */
 const countIn = (text: string): number | string => /\d+/.exec(text)?.[0] ?? 'unknown'

@@ -10,33 +10,36 @@ import {
 import { actionKey, isDisruptive } from '../planner/actions/action.ts'
 import { isActive } from '../run/run.ts'
 
-/** How often a step that failed may be sent again under one approval. */
+/** How many times a failed step may be resent under one approval. */
 export const RETRIES = 3
 
-/** What an action is judged by; without a run only reading for an open request is allowed. */
+/**
+ * The state that an action is checked against. Without a run, only non-disruptive actions for an open
+ * request, uncordoning and cleanup of lost hosts are allowed.
+ */
 export type ApprovalContext = {
   readonly run: Run | null
   readonly forecast: Forecast | null
-  /** How many failures the cluster tolerates now. */
+  /** How many server failures the cluster tolerates now. */
   readonly tolerates: number
-  /** Servers that hold its data and don't vote, while the others have the quorum; absent: none. */
+  /** Servers that hold cluster data but don't vote, while the others have quorum. Omitted when empty. */
   readonly voteless?: ReadonlySet<HostId>
-  /** How often each action was sent for a request. */
+  /** How many times each action was sent for a request. */
   readonly tried: NonNullable<PlanInput['tried']>
-  /** Hosts that a person has said to be gone for good; absent: none. */
+  /** Hosts that the operator declared permanently lost. Omitted when empty. */
   readonly lost?: NonNullable<PlanInput['settled']['lost']>
 }
 
 /**
- * `yes`: as approved; `retry`: again, within what was approved along; `compensation`: takes our own stuck
- * learner out; `ask`: a person decides.
+ * Whether an action may be sent. `yes`: it was approved. `retry`: it is within the approved retries.
+ * `compensation`: it removes a stuck etcd learner that this run added. `ask`: the operator must decide.
  */
 export type Allowance = 'yes' | 'retry' | 'compensation' | 'ask'
 
 /**
- * What is approved of an action: all of it, but for the server by which a host finds its cluster, and those
- * that take a snapshot of it, drain a host for its upgrade or label its Node, which are ones that vote at
- * that time; and that a drain is forced, which a person says later.
+ * The key that matches an action to the approved plan. It ignores the join URL and which server takes a
+ * snapshot, drains a host for an upgrade or labels a Node, because those depend on who votes at the time. It
+ * also ignores a drain's `force`, which the operator sets later.
  */
 export const approvedKey = ({ key, kind, host, params }: Action): string => {
   if (kind === 'snapshot.take') return `${kind}#${canonicalJson(params as Json)}`
@@ -53,10 +56,13 @@ export const approvedKey = ({ key, kind, host, params }: Action): string => {
   } as Json)
 }
 
-/** Of each action: how often the forecast holds it, and how many failures were tolerated before it. */
+/**
+ * For each action: how many times the plan contains it, and how many server failures were tolerated before
+ * it.
+ */
 type Approved = ReadonlyMap<string, { readonly lines: number; readonly before: number }>
 
-/** A cluster that is being deleted need not stay up. */
+/** A cluster that is being deleted doesn't need to stay available. */
 const deletesCluster = (forecast: Forecast | null): boolean =>
   forecast?.phases.some(({ lines }) =>
     lines.some(({ action }) => action.kind === 'k3s.uninstall' && action.params.request !== undefined),
@@ -77,8 +83,7 @@ const readApproved = (forecast: Forecast | null): Approved => {
 }
 
 /**
- * What reads for a request that a person has just made, or takes a snapshot for it, changes nothing that runs
- * and needs no other approval.
+ * Reading data or taking a snapshot for a user's request disrupts nothing, so it needs no further approval.
  */
 const servesRequest = (action: Action): boolean => !isDisruptive(action.class) && 'request' in action.params
 
@@ -90,16 +95,16 @@ const CLEANS: readonly Action['kind'][] = [
   'firewall.remove',
 ]
 
-/** Who approved that a host is gone for good has approved that nothing of the cluster stays on it. */
+/** Declaring a host permanently lost also approves removing the cluster from it. */
 const cleansLost = ({ lost = {} }: ApprovalContext, { kind, host, change }: Action): boolean =>
   CLEANS.includes(kind) && Object.hasOwn(lost, change ?? host)
 
-/** What a run did to a host for a while is taken back without being asked for, also long after the run. */
+/** Undoing a run's temporary change to a host needs no approval, even long after the run. */
 const takesBack = ({ kind }: Action): boolean => kind === 'node.uncordon'
 
 /**
- * Who approved a spec has approved that its Nodes have its labels and taints, also where a restored snapshot
- * or somebody in the meantime has given them others.
+ * Approving a spec also approves its Node labels and taints, even if a restore or a user has changed them
+ * since.
  */
 const followsSpec = ({ kind }: Action): boolean => kind === 'node.label'
 
@@ -108,13 +113,13 @@ const byCount = (sent: number, lines: number, retries: number): Allowance => {
   return sent < lines + retries ? 'retry' : 'ask'
 }
 
-/** A learner that our own run has brought in, and that is lost, may be taken out again. */
+/** A stuck etcd learner that this run added may be removed again. */
 const isCompensation = ({ kind, params }: Action, forecast: Forecast): boolean =>
   kind === 'etcd.remove' && params.only === 'learner' && forecast.ifItFails.removesLearner === true
 
 /**
- * Who approved a new CA, or a snapshot that may bring an older one back, has approved that tokens name it,
- * which nobody knows before it is there; nothing restarts.
+ * Approving a CA rotation, or a restore that may bring back an older CA, also approves updating the CA hash
+ * in the tokens. The hash isn't known in advance, and the update restarts nothing.
  */
 const namesNewCa = ({ phases }: Forecast, { kind, why }: Action): boolean =>
   kind === 'k3s.config' &&
@@ -126,7 +131,7 @@ const namesNewCa = ({ phases }: Forecast, { kind, why }: Action): boolean =>
     ),
   )
 
-/** Who approved a restore has approved that the Nodes of former members are deleted. */
+/** Approving a restore also approves deleting the Nodes of former members. */
 const deletesStaleNode = ({ phases, settled }: Forecast, { kind, params }: Action): boolean =>
   kind === 'node.delete' &&
   !Object.hasOwn(settled.roles, params.member) &&
@@ -136,13 +141,15 @@ const deletesStaleNode = ({ phases, settled }: Forecast, { kind, params }: Actio
     ),
   )
 
-/** A run counts by itself: whoever has it go on allows as many attempts again. */
+/**
+ * An active run keeps its own attempt count, so resuming the run allows the full number of attempts again.
+ */
 const ofRequest = ({ run, tried }: ApprovalContext, { key }: Action): Allowance =>
   byCount((run !== null && isActive(run) ? run.attempts : tried)[key]?.sent ?? 0, 1, RETRIES)
 
 /**
- * True for a change while the cluster tolerates less than was forecast before it; what the changed server
- * lacks itself is none of that: a server that doesn't vote has no vote to lose.
+ * True if the action changes a host while the cluster tolerates fewer failures than the plan predicted at
+ * that point. A changed server that already doesn't vote isn't counted, because it has no vote to lose.
  */
 export const isTooFrail = (
   { tolerates, voteless }: Pick<ApprovalContext, 'tolerates' | 'voteless'>,
@@ -176,9 +183,8 @@ const judge = (action: Action, context: ApprovalContext, approved: Approved): Al
 }
 
 /**
- * The one place that compares reality with the approval: asks for what the forecast does not hold, for what
- * was sent more often than forecast and retries allow, and for a change while the cluster tolerates less than
- * was forecast.
+ * The only place that compares actions with the approved plan. The verdict is `ask` for an action that isn't
+ * in the plan, has used up its retries, or changes a host while fault tolerance is lower than planned.
  */
 export const judgeAll = (
   actions: readonly Action[],
@@ -189,8 +195,8 @@ export const judgeAll = (
 }
 
 /**
- * How many failures were tolerated, by the forecast, before an action; null where the forecast does not hold
- * it.
+ * Returns how many server failures the plan expected to tolerate before an action, or null if the action
+ * isn't in the plan.
  */
 export const toleratedBefore = (action: Action, forecast: Forecast): number | null =>
   readApproved(forecast).get(approvedKey(action))?.before ?? null

@@ -17,28 +17,33 @@ import { withFindings } from '../planner/waits/wait-findings.ts'
 import { isActive, transitionRun } from '../run/run.ts'
 import { nextEvent } from './next-event.ts'
 
-/** What ends with a run: the requests that it has carried out, and the hosts that have left its cluster. */
+/**
+ * The result of a finished run: the requests it served, and the resolved config without the hosts that left.
+ */
 export type RoundEnd = {
-  /** Ids of requests. */
+  /** The IDs of the served requests. */
   readonly served: readonly string[]
-  /** What is settled of the cluster from now on; null: it was deleted. */
+  /** The cluster's resolved config from now on, or null if the cluster was deleted. */
   readonly settled: Settled | null
 }
 
-/** One turn of the loop for one cluster. */
+/** The result of one reconciler round for one cluster. */
 export type Round = {
   readonly plan: Plan
-  /** Since when each wait of the plan lasts, by its key. */
+  /** When each wait started, by wait key. */
   readonly waiting: PlanInput['waiting']
-  /** What is sent to hosts now, as orders. */
+  /** The actions to send to hosts now, as orders. */
   readonly send: readonly Action[]
-  /** Where the run stands once that is sent. */
+  /** The run's state after those actions are sent. */
   readonly run: Run | null
   /** Set in the round that ends the run. */
   readonly end: RoundEnd | null
 }
 
-/** Nobody is asked before a window opens: whatever else is waited for meanwhile has all its time from then on. */
+/**
+ * While the run waits for a maintenance window, the timers of all other waits restart, so none times out
+ * before the window opens.
+ */
 const sinceWhen = ({ waiting, now }: PlanInput, waits: readonly Wait[]): PlanInput['waiting'] =>
   Object.fromEntries(
     waits.map((wait) => {
@@ -47,7 +52,7 @@ const sinceWhen = ({ waiting, now }: PlanInput, waits: readonly Wait[]): PlanInp
     }),
   )
 
-/** The settled choices without hosts that were gone for good, and have come back and been cleaned. */
+/** Removes from the resolved config the permanently lost hosts that came back and have been cleaned up. */
 const withoutCleaned = ({ settled }: PlanInput, input: PlanInput): RoundEnd | null => {
   const { lost } = settledWithoutRemoved(input)
   const count = (of: Settled['lost']): number => Object.keys(of ?? {}).length
@@ -57,8 +62,8 @@ const withoutCleaned = ({ settled }: PlanInput, input: PlanInput): RoundEnd | nu
 }
 
 /**
- * Without a run only what reads, or takes a snapshot, for somebody's request is sent, and what takes the
- * cluster off a host that was gone for good.
+ * Without a run, only reads and snapshots for a user's request, and cleanup of permanently lost hosts, are
+ * sent.
  */
 const withoutRun = (given: PlanInput, run: Run | null): Round => {
   const input = withLostHosts(given)
@@ -70,7 +75,7 @@ const withoutRun = (given: PlanInput, run: Run | null): Round => {
   return { plan, waiting: sinceWhen(input, plan.waits), send, run, end: withoutCleaned(given, input) }
 }
 
-/** What a person has forced was for this run. */
+/** A forced drain applies to one run only. */
 const withoutForced = (settled: Settled): Settled => {
   const { forced, ...rest } = settled
   return forced === undefined ? settled : rest
@@ -86,8 +91,9 @@ const endOf = (input: PlanInput, forecast: Forecast): RoundEnd => {
 }
 
 /**
- * The whole loop as one decision: plans by the world as it is, sends what the approval covers, and moves the
- * run on. Pure, so that the product, a forecast, the scenarios and the simulated site go by the same one.
+ * Decides one reconciler round: plans from the current state, picks the approved actions to send, and
+ * advances the run. It is pure, so the product, plan prediction, scenarios and the simulated site all share
+ * it.
  */
 export const decideRound = (given: PlanInput, run: Run | null, forecast: Forecast | null): Round => {
   if (run === null || forecast === null || !isActive(run)) return withoutRun(given, run)

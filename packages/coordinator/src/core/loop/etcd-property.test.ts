@@ -38,8 +38,8 @@ const pick = <T>(random: Random, values: readonly [T, ...T[]]): T =>
   values[Math.floor(random() * values.length)] ?? values[0]
 
 /**
- * The seed has run; of the others each is bare, prepared, a learner, a voter, one that stopped, or one with
- * older settings.
+ * Picks a random server state: bare, prepared, learner, voter, stopped or with outdated settings. The first
+ * server has always run before.
  */
 const anyServer = (random: Random, whole: HostFacts, isSeed: boolean): Partial<HostFacts> => {
   const kind = isSeed
@@ -94,7 +94,7 @@ const anyInput = (random: Random): PlanInput => {
 const votersIn = (view: View): number =>
   Object.values(view.hosts).filter(({ own }) => own.etcd === 'voter').length
 
-/** Servers that have been members already. */
+/** Counts the servers that have been etcd members before. */
 const startedIn = ({ settled }: PlanInput, view: View): number =>
   Object.entries(view.hosts).filter(
     ([id, { own }]) => settled.roles[id as HostId] === 'server' && own.k3s?.wasActive === true,
@@ -103,8 +103,8 @@ const startedIn = ({ settled }: PlanInput, view: View): number =>
 const isForHost = ({ key }: Wait): boolean => /^(?:offline|lost-quorum)@/.test(key)
 
 /**
- * Hosts that are away come back as they were last seen, whenever that is: a plan shows the wait for one at
- * its last line, which may be long after others have counted on it.
+ * Brings all offline hosts back as they were last seen. A plan shows the wait for a host at its last line,
+ * which may come long after other steps have relied on that host.
  */
 const withAllBack = ({ view, now }: PlanInput, phases: Forecast['phases']): View => {
   const waits = phases.flatMap(({ lines, waits: own }) => [...own, ...lines.flatMap((line) => line.waits)])
@@ -156,7 +156,8 @@ describe('for random servers on etcd in random states', () => {
       }
       expect(initialised).toBeLessThanOrEqual(1)
       expect(votersIn(view)).toBe(servers)
-      // Of a server that is away and has nothing to be changed nobody knows more than before.
+      // An offline server that needs no change stays offline in the prediction, so it isn't counted as a
+      // voter.
       const here = Object.keys(input.settled.roles).filter(
         (id) =>
           input.settled.roles[id as HostId] === 'server' && view.hosts[id as HostId]?.online.value === true,
@@ -170,7 +171,7 @@ describe('for random servers on etcd in random states', () => {
   )
 })
 
-/** All run; some of them leave, at least one server that votes stays, and some of the others may be away. */
+/** Builds a running cluster in which random members are leaving and at least one voting server stays. */
 const anyShrink = (random: Random): PlanInput => {
   const servers = pick(random, [2, 3, 4, 5])
   const names = Array.from({ length: servers }, (_, index) => `s${String(index)}`)

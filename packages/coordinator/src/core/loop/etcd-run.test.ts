@@ -16,7 +16,7 @@ const specOf = (names: readonly string[], debug: boolean): string =>
 
 const NAMES = ['one', 'two', 'three', 'four', 'five']
 
-/** What must hold in every turn, whatever breaks. */
+/** Asserts the invariants that must hold at every tick, whatever fails. */
 const check = (world: LoopWorld): void => {
   const { open, settled, run } = clusterNamed(world, undefined)
   const hosts = [...world.hosts.values()]
@@ -33,7 +33,7 @@ const check = (world: LoopWorld): void => {
   expect(run?.state.kind).not.toBe('failed')
 }
 
-/** Connections break, steps fail; all is mended again after a while. */
+/** Randomly drops connections and fails steps. */
 const disturb = (world: LoopWorld, random: () => number): void => {
   for (const host of world.hosts.values()) if (random() < 0.06) host.online = !host.online
   const [name = 'two'] = NAMES.toSorted(() => random() - 0.5)
@@ -51,7 +51,7 @@ const mend = (world: LoopWorld): void => {
   for (const host of world.hosts.values()) host.online = true
 }
 
-/** Goes on with the run, as a person does who is asked, until it is done. */
+/** Re-approves the run, as an operator would, until it is done. */
 const finish = (world: LoopWorld, spec: string): void => {
   for (let round = 0; round < 8 && clusterNamed(world, undefined).run?.state.kind !== 'done'; round += 1) {
     advance(world, 600_000)

@@ -113,7 +113,7 @@ describe('a forecast', () => {
   })
 })
 
-/** Some host in some state: away or silent, bare, half installed, running, failed. */
+/** Builds a host with random labels, architecture, size and connection state. */
 const anyHost = (random: () => number, index: number): HostView => {
   const pick = <T>(...values: readonly [T, ...T[]]): T =>
     values[Math.floor(random() * values.length)] ?? values[0]

@@ -37,8 +37,8 @@ const linesOf = (input: PlanInput, plan: Plan, after: View): Line[] => {
 type Draft = { readonly lines: Line[]; readonly waits: Wait[] }
 
 /**
- * Shows each wait at the last line of each host that it waits for, or at the last phase where no line is
- * about them.
+ * Attaches each wait to the last line of each host that it waits for, or to the last phase if those hosts
+ * have no line.
  */
 const addWaits = (phases: Draft[], waits: readonly Wait[]): void => {
   const place = new Map(
@@ -56,7 +56,7 @@ const addWaits = (phases: Draft[], waits: readonly Wait[]): void => {
   }
 }
 
-/** Plans, applies what is predicted and plans again, until there is nothing to do and nothing to wait for. */
+/** Plans a round, applies its predicted effects and repeats, until there are no actions or waits left. */
 const predict = (input: PlanInput, rounds: number): Prediction => {
   const phases: Draft[] = []
   const plans: Plan[] = []
@@ -82,21 +82,24 @@ const predict = (input: PlanInput, rounds: number): Prediction => {
 
 const textOf = ({ level, said }: Finding): string => `${level} ${said.code} ${JSON.stringify(said.args)}`
 
-/** The findings of all rounds, each once. */
+/** Removes duplicate findings. */
 const distinct = (findings: readonly Finding[]): readonly Finding[] => [
   ...new Map(findings.map((found) => [textOf(found), found])).values(),
 ]
 
-/** Rounds after which a forecast is given up: several for each host, and some for the cluster. */
+/**
+ * The number of rounds after which prediction gives up: several per host, plus a fixed number for the
+ * cluster.
+ */
 export const roundsOf = (input: PlanInput): number => 4 * Object.keys(input.settled.roles).length + 50
 
-/** What comes out of settling that a forecast shows beside the plan. */
+/** The results of resolving the config that a plan displays besides its steps. */
 export type Chosen = { readonly runnersUp: Forecast['runnersUp']; readonly findings: readonly Finding[] }
 
 /**
- * The whole run, predicted: what would be done in which order, with the waits in between. Orders in flight
- * are left out, since a new approval supersedes the run that sent them. It can be approved unless a finding
- * is fatal.
+ * Predicts the whole run: every action in order, with the waits between them. Orders in flight are ignored,
+ * because a new approval supersedes the run that sent them. The plan can be approved unless it has a fatal
+ * finding.
  */
 export const forecast = (given: PlanInput, chosen: Chosen = { runnersUp: [], findings: [] }): Forecast => {
   const input = withLostHosts(given)

@@ -19,8 +19,8 @@ import { isGivenUp } from '../planner/servers/membership.ts'
 import { nameOf } from '../planner/servers/name-of.ts'
 
 /**
- * What a plan meant for its run: the failures that the cluster tolerates now, how much was sent, and what
- * needs a person.
+ * A round's outcome for its run: the current fault tolerance, how many actions were sent, and which ones need
+ * the operator.
  */
 export type Outcome = {
   readonly run: Run
@@ -32,7 +32,7 @@ export type Outcome = {
   readonly asks: readonly Action[]
 }
 
-/** A finding says itself what is wrong; of any other wait it is said that it has lasted too long. */
+/** A wait on a finding already states the problem. Any other wait is reported as having timed out. */
 const gaveUp = (input: PlanInput, wait: Wait): Said => {
   if (isFinding(wait)) return wait.reason
   const hosts = wait.on.map((id) => nameOf(input, id)).join(', ')
@@ -42,7 +42,7 @@ const gaveUp = (input: PlanInput, wait: Wait): Said => {
   })
 }
 
-/** That fewer servers may fail than was approved, and whose silence that comes from. */
+/** Reports that fault tolerance is lower than approved, and names the unreachable servers that cause it. */
 const lessTolerated = (
   input: PlanInput,
   counts: { readonly now: number; readonly forecast: number },
@@ -59,7 +59,7 @@ const lessTolerated = (
       })
 }
 
-/** Why an action needs a person; with what its host said the last time, instead of a mere count. */
+/** Explains why an action needs the operator, including the host's last error if there is one. */
 const whyAction = (input: PlanInput, outcome: Outcome, action: Action): Said => {
   const { run, forecast, tolerates } = outcome
   const before = toleratedBefore(action, forecast)
@@ -70,14 +70,16 @@ const whyAction = (input: PlanInput, outcome: Outcome, action: Action): Said => 
   return message === null ? said : { ...said, args: { ...said.args, message } }
 }
 
-/** What hosts do is awaited before a person is asked, but not of one that has been silent for a while. */
+/**
+ * Open orders may finish before the operator is asked, unless their host has been unreachable for a while.
+ */
 const isAtWork = (input: PlanInput): boolean =>
   input.open.some(({ host: id }) => {
     const host = input.view.hosts[id]
     return host === undefined || !isGivenUp(input, host)
   })
 
-/** What happens to a run by a round of planning. */
+/** Returns the event that a planning round causes in the run's state machine. */
 export const nextEvent = (input: PlanInput, outcome: Outcome): RunEvent => {
   const { plan, sent, asks } = outcome
   const left = leftForLater(plan.waits)

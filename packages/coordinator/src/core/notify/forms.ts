@@ -1,7 +1,10 @@
 import type { ReceiverForm } from '@drover/protocol'
 import type { Answer } from '@drover/protocol/say'
 
-/** What a receiver is told; `cause` is the same in the message that begins something and the one that ends it. */
+/**
+ * An alert sent to a notification channel. `cause` is the same in the alert that opens a problem and the one
+ * that resolves it.
+ */
 export type Message = {
   readonly type: 'begun' | 'over' | 'test'
   readonly cause: string
@@ -9,10 +12,12 @@ export type Message = {
   readonly url: string
 } & Pick<Answer, 'kind' | 'mark' | 'cluster' | 'sentence' | 'lines'>
 
-/** A message as it travels; for e-mail, the headers are those of the mail. */
+/** An alert ready for delivery. For e-mail, the headers are mail headers. */
 export type Formed = { readonly headers: Readonly<Record<string, string>>; readonly body: string }
 
-/** Hosts have a say in these texts: none may begin a line of its own, or be longer than chats take. */
+/**
+ * Hosts can influence these texts, so line breaks are removed and the length is capped to fit chat services.
+ */
 const oneLine = (text: string): string => text.replaceAll(/[\p{Cc}\p{Zl}\p{Zp}]+/gu, ' ').slice(0, 500)
 
 const titleOf = ({ type, sentence }: Message): string =>
@@ -34,7 +39,7 @@ const TEXT = { 'content-type': 'text/plain; charset=utf-8' } as const
 const inAscii = (text: string): string => text.replaceAll(/[^ -~]/g, '?')
 const SLACK: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;' }
 
-/** How each form of receiver gets a message. None lets a text mention anybody. */
+/** Formats an alert for each type of notification channel. None of them lets the text @-mention anyone. */
 export const FORMS: Readonly<Record<ReceiverForm, (message: Message) => Formed>> = {
   webhook: json,
   slack: (message) => json({ text: textOf(message).replaceAll(/[&<>]/g, (sign) => SLACK[sign] ?? '') }),

@@ -19,7 +19,7 @@ type Story = {
   readonly quietUntil?: number
 }
 
-/** What is sent in twenty minutes, by its second. */
+/** Simulates twenty minutes and returns the messages sent, each prefixed with its time in seconds. */
 const sent = ({ causes, failsUntil = 0, quietUntil = 0 }: Story): readonly string[] => {
   const lines: string[] = []
   let notices: readonly Notice[] = []

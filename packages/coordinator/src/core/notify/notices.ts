@@ -1,20 +1,23 @@
 import { type Answer, CONCERNS } from '@drover/protocol/say'
 
-/** One cause, and how far a receiver knows of it. */
+/** One problem, and the state of its delivery to a notification channel. */
 export type Notice = {
-  /** The same in both of its messages. */
+  /** Shared by the opening and the resolving message. */
   readonly id: string
   readonly cause: Answer
   readonly since: number
-  /** Since when it no longer holds; null: it does. */
+  /** When the problem ended, or null while it lasts. */
   readonly goneAt: number | null
   readonly isTold: boolean
-  /** How often its next message has failed, and from when on that is tried again. */
+  /** How many times delivery of the next message has failed. It is retried at `retryAt`. */
   readonly tries: number
   readonly retryAt: number
 }
 
-/** In ms: how long something has to last, or to be over, before it is told; who plans mostly approves too. */
+/**
+ * How long a problem must last, or be over, before a message is sent. A pending plan gets longer, because its
+ * author usually approves it soon.
+ */
 const HOLD = { begun: 30_000, plan: 15 * 60_000, over: 60_000 } as const
 const PAUSE = { first: 10_000, longest: 3_600_000 } as const
 
@@ -28,10 +31,10 @@ const overlaps = (one: Answer, other: Answer): boolean =>
 const isWorse = (now: Answer, told: Answer): boolean =>
   CONCERNS.indexOf(now.kind) < CONCERNS.indexOf(told.kind)
 
-/** What needs somebody. */
+/** True if a summary describes a problem that needs the operator. */
 export const isCause = ({ mark }: Answer): boolean => mark === 'lost' || mark === 'silent' || mark === 'ask'
 
-/** A cluster that nobody is heard from may be lost altogether. */
+/** A cluster whose hosts are all unreachable may be lost entirely, so it counts as urgent. */
 const isUrgent = ({ mark, kind }: Answer): boolean => mark === 'lost' || kind === 'all-silent'
 
 const fresh = (cause: Answer, now: number, id: string): Notice => ({
@@ -53,8 +56,8 @@ const followUp = (notice: Notice, causes: readonly Answer[], now: number): reado
 }
 
 /**
- * The notices after a look at what is going on. A cause stays the same one for as long as it is about any of
- * the same hosts; where it gets worse, that is one of its own. What ends before it was told is never told.
+ * Updates the tracked alerts from the current problems. A problem keeps its alert while it involves any of
+ * the same hosts, and gets a new one if it worsens. A problem that ends before its alert is sent is dropped.
  */
 export const updateNotices = (
   before: readonly Notice[],
@@ -67,7 +70,7 @@ export const updateNotices = (
   return [...kept, ...causes.filter((cause) => !isKnown(cause)).map((cause) => fresh(cause, now, newId()))]
 }
 
-/** True where a message is to go out now; in quiet hours, only of what is lost. */
+/** True if an alert's next message should be sent now. During quiet hours, only urgent alerts are sent. */
 export const isDue = (
   { cause, since, goneAt, isTold, retryAt }: Notice,
   now: number,
@@ -78,7 +81,7 @@ export const isDue = (
   return now - since >= (cause.kind === 'plan' ? HOLD.plan : HOLD.begun)
 }
 
-/** A notice after its message has arrived, or hasn't; none once its end is told. */
+/** Updates an alert after a delivery attempt. Returns no alert once its resolution has been delivered. */
 export const afterTry = (notice: Notice, hasArrived: boolean, now: number): readonly Notice[] => {
   const { tries, isTold } = notice
   if (hasArrived) return isTold ? [] : [{ ...notice, isTold: true, tries: 0, retryAt: 0 }]

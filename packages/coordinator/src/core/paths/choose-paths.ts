@@ -1,7 +1,7 @@
 import { type ClusterSpec, type HostId, PATH_LIMITS, type Role, type Said } from '@drover/protocol'
 import { clusterPorts } from '../planner/firewall/cluster-ports.ts'
 
-/** A host that takes part in a probe. */
+/** A host that takes part in a network probe. */
 export type End = {
   readonly id: HostId
   readonly name: string
@@ -10,25 +10,26 @@ export type End = {
   readonly iface: string
 }
 
-/** A port that k3s needs, and what for. */
+/** A port that k3s needs, with its purpose. */
 export type Needed = { readonly proto: 'tcp' | 'udp'; readonly port: number; readonly why: Said }
 
-/** The ports that a host of one role has to reach on one of another. */
+/** Returns the ports that a host with role `from` must reach on a host with role `to`. */
 export const neededPorts = (spec: ClusterSpec, from: Role, to: Role): readonly Needed[] =>
   clusterPorts(spec, to)
     .filter((opening) => opening.from === 'nodes' || from === 'server')
     .flatMap(({ proto, ports, why }) => ports.map((port) => ({ proto, port: Number(port), why })))
     .slice(0, PATH_LIMITS.ports)
 
-/** In a large cluster each agent probes the servers and so many other agents. */
+/** In a large cluster, each agent probes the servers and this many other agents. */
 const NEIGHBOURS = 4
 
-/** True where each can't probe all others. */
+/** True if the cluster is too large for every host to probe all the others. */
 export const isSampled = (all: readonly End[]): boolean => all.length > PATH_LIMITS.peers + 1
 
 /**
- * Whom the host at a place of the list probes. Each begins with the one after it, so that not all turn to the
- * same host at once. In a sample every host is probed by some agents, and a share of them by each server.
+ * Returns the hosts that the host at index `at` probes. Each host starts with its successor, so they don't
+ * all probe the same host at once. When sampling, every host is probed by some agents, and each server probes
+ * a share of the agents.
  */
 export const peersOf = (all: readonly End[], at: number): readonly End[] => {
   const others = [...all.slice(at + 1), ...all.slice(0, at)]

@@ -11,16 +11,16 @@ import { finding } from '../planner/findings/finding.ts'
 import { overlayOf } from '../spec/overlay.ts'
 import type { End } from './choose-paths.ts'
 
-/** A path as it was measured, with the hosts at its ends. */
+/** A measured network path, with the hosts at both ends. */
 export type Probed = { readonly from: End; readonly to: End; readonly path: NetworkPath }
 
 /**
- * What is wrong with a path; `others` is filled in once it is known on which other paths to that host it is
- * too.
+ * A problem on one network path. The message's `others` argument is filled in once all affected source hosts
+ * are known.
  */
 type Fault = { readonly level: Finding['level']; readonly said: Said }
 
-/** Without these no host joins. */
+/** No host can join the cluster without these ports. */
 const FOR_JOINS: ReadonlySet<string> = new Set([render(say('port.api')), render(say('port.etcd'))])
 
 const portFaults = ({ to, path }: Probed): readonly Fault[] =>
@@ -40,7 +40,7 @@ const portFaults = ({ to, path }: Probed): readonly Fault[] =>
       : [],
   )
 
-/** One lost datagram of a few is no pattern. */
+/** A single lost datagram isn't reported. */
 const lossFaults = ({ to, path }: Probed): readonly Fault[] => {
   const { sent = 0, lost = 0 } = path.underlay ?? path.overlay ?? {}
   const said = say('finding.path-loss', {
@@ -76,7 +76,10 @@ const overlayFaults = (spec: ClusterSpec, { to, path: { overlay, pod } }: Probed
 
 const isCut = ({ path }: Probed): boolean => path.overlay?.pathMtu === 0
 
-/** A probe goes there and back, so a cut shows both ways: it is told of the end that has more of them. */
+/**
+ * A probe is a round trip, so a broken link fails in both directions. The failure is blamed on the host with
+ * more broken links.
+ */
 const towardsCause = (all: readonly Probed[]): ((one: Probed) => Probed) => {
   const cuts = Map.groupBy(all.filter(isCut), ({ to }) => to.id)
   const count = ({ id }: End): number => cuts.get(id)?.length ?? 0
@@ -84,7 +87,10 @@ const towardsCause = (all: readonly Probed[]): ((one: Probed) => Probed) => {
     isCut(one) && count(one.from) > count(one.to) ? { ...one, from: one.to, to: one.from } : one
 }
 
-/** What is wrong between hosts: each fault once for the host that isn't reached, with all that met it. */
+/**
+ * Turns probe results into findings. Each problem is reported once for the target host, and lists all source
+ * hosts that hit it.
+ */
 export const judgePaths = (spec: ClusterSpec, all: readonly Probed[]): readonly Finding[] => {
   const met = new Map<string, { readonly fault: Fault; readonly to: End; readonly from: string[] }>()
   const note = ({ from, to }: Probed, faults: readonly Fault[]): void => {

@@ -2,14 +2,14 @@ import { type FromAgent, type NetworkPath, render } from '@drover/protocol'
 import type { Needed } from './choose-paths.ts'
 
 type Told = FromAgent<'paths.probed'>['paths'][number]
-/** What answers on a host. */
+/** The ports and addresses that a host listens on during a probe. */
 export type Listening = Omit<FromAgent<'paths.listening'>, 're'>
 
-/** True where something answers at a port. */
+/** True if the host listens on the port. */
 export const answersAt = ({ ports }: Listening, { proto, port }: Pick<Needed, 'proto' | 'port'>): boolean =>
   ports.some((one) => one.proto === proto && one.port === port)
 
-/** What answered before a probe and after it: nothing else was sure to be there during it. */
+/** Returns the listeners present both before and after a probe. Only those were certainly there during it. */
 export const throughout = (before: Listening, after: Listening): Listening => ({
   ports: before.ports.filter((port) => answersAt(after, port)),
   hasTunnel: before.hasTunnel || after.hasTunnel,
@@ -27,8 +27,8 @@ const stateOf = (
 }
 
 /**
- * What a host found on a path means, given what answered at the far end: a refusal comes from a firewall only
- * where something listens, and silence of UDP says nothing where nothing would have answered.
+ * Interprets a probe result using the target's listeners. A refusal points to a firewall only if something
+ * was listening, and a UDP timeout means nothing without a listener.
  */
 export const readPath = (
   told: Told,

@@ -2,7 +2,7 @@ import { type Finding, type Plan, type PlanInput, render, type Said } from '@dro
 import { stepOf } from './actions/step-of.ts'
 import { nameOf } from './servers/name-of.ts'
 
-/** One line of an explained plan: an action, a wait or a finding, with the host that it is about. */
+/** One line of a round's explanation: an action, wait or finding, with the host it concerns. */
 export type Explained = {
   readonly kind: 'do' | 'wait' | Finding['level']
   readonly host: string
@@ -12,7 +12,7 @@ export type Explained = {
 
 const namesOf = (input: PlanInput, on: Finding['on']): string => on.map((id) => nameOf(input, id)).join(', ')
 
-/** What a plan says, as data: actions, then waits, then findings. */
+/** Lists a round's actions, then its waits, then its findings, as structured lines. */
 export const explain = (input: PlanInput, plan: Plan): readonly Explained[] => [
   ...plan.actions.map((action): Explained => ({
     kind: 'do',
@@ -40,6 +40,6 @@ const lineOf = ({ kind, host, said, because }: Explained): string => {
   return `${what}   ${kind === 'wait' ? 'ends when' : 'why'}: ${render(because)}`
 }
 
-/** The lines as text for people. */
+/** Formats explanation lines as readable text. */
 export const explainText = (lines: readonly Explained[]): string =>
   lines.map((line) => `${lineOf(line).trimEnd()}\n`).join('')

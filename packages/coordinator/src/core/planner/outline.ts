@@ -13,14 +13,17 @@ import {
 import { count, listed } from '@drover/protocol/say'
 import { ROTATION_KINDS } from './rotations/index.ts'
 
-/** What a plan changes; `isFatal`: it can't be approved. */
+/** A summary of what a plan changes. `isFatal` means that the plan can't be approved. */
 export type PlanChange = Pick<Outline, 'does' | 'before' | 'after' | 'steps' | 'right' | 'isFinal'> & {
   readonly isFatal: boolean
 }
 
 type Chosen = Pick<Forecast, 'spec' | 'settled'>
 
-/** A plan, the cluster that it found (null: none), what was asked for by it, and what hosts are called. */
+/**
+ * A plan with its context: the existing cluster (null for a new one), the plan's requests and a host name
+ * lookup.
+ */
 export type Outlined = {
   readonly plan: Forecast
   readonly found: Chosen | null
@@ -39,7 +42,7 @@ const shapeOf = ({ spec, settled }: Chosen, nameOf: Outlined['nameOf']): Cluster
   return { servers, agents, datastore, version: spec.k3s.version, tolerates: toleratedBy(servers.length) }
 }
 
-/** The hosts that one has and the other hasn't, in words; empty: none. */
+/** Describes the hosts that are in `one` but not in `other`, e.g. "2 servers". Empty if there are none. */
 const beyond = (one: ClusterShape, other: ClusterShape | null): string =>
   listed(
     (['server', 'agent'] as const).flatMap((role) => {
@@ -70,7 +73,7 @@ const ofShapes = (before: ClusterShape, after: ClusterShape): readonly Said[] =>
   ]
 }
 
-/** Fields of a spec whose changes show in the shape of a cluster. */
+/** Spec fields whose changes are already described as changes to the cluster's shape. */
 const SHAPING: readonly string[] = ['servers', 'agents', 'datastore', 'k3s']
 
 const ofSpecs = (before: Chosen['spec'], after: Chosen['spec'], isReshaped: boolean): readonly Said[] => {
@@ -90,7 +93,7 @@ const ofSpec = ({ plan, found, nameOf }: Outlined): readonly Said[] => {
   return [...reshaped, ...ofSpecs(found.spec, plan.spec, reshaped.length > 0)]
 }
 
-/** What a plan does to its cluster, in a few words. */
+/** Summarizes in a few words what a plan does to its cluster. */
 export const outline = (given: Outlined): PlanChange => {
   const { plan, found, requests, nameOf } = given
   const steps = plan.phases.reduce((sum, { lines }) => sum + lines.length, 0)

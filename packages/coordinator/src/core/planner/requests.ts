@@ -12,37 +12,43 @@ import { hasFirewall, holdsAnything } from './servers/left-on-host.ts'
 import { membersOf, type Member, seedOf } from './servers/members.ts'
 import { leftOut } from './servers/older-servers.ts'
 
-/** Tells the requests of one kind from others, with their type. */
+/** Returns a type guard for requests of one kind. */
 export const isOfKind =
   <K extends RequestKind>(kind: K) =>
   (request: Request): request is Extract<Request, RequestOf<K>> =>
     request.kind === kind
 
-/** The request to delete the cluster, open or done; where there is one, every other rule rests for good. */
+/** Returns the open or completed request to delete the cluster. Once one exists, no other rule runs again. */
 export const deletionOf = ({
   requests,
 }: Pick<PlanInput, 'requests'>): RequestOf<'delete-cluster'> | undefined =>
   requests.filter(isOfKind('delete-cluster')).find(({ state }) => state === 'open' || state === 'done')
 
-/** The request to put a snapshot in the place of the cluster's data, while it is open. */
+/** Returns the open request to restore a snapshot, if any. */
 export const restoreOf = ({ requests }: Pick<PlanInput, 'requests'>): RequestOf<'restore'> | undefined =>
   requests.filter(isOfKind('restore')).find(({ state }) => state === 'open')
 
-/** The kinds of which a person must have approved the forecast; the others read for whoever may ask. */
+/** True for request kinds that need an approved plan. The other kinds only need an authorized user. */
 export const needsApproval = ({ kind }: Pick<Request, 'kind'>): boolean => REQUESTS[kind].needsApproval
 
-/** What the loop may plan by: what needs an approval, only once a forecast that names it was approved. */
+/**
+ * Returns the requests that the reconciler may act on. A request that needs approval counts only if the
+ * approved plan lists it.
+ */
 export const approvedRequests = (
   requests: readonly Request[],
   forecast: Forecast | null,
 ): readonly Request[] =>
   requests.filter((request) => !needsApproval(request) || forecast?.requests.includes(request.id) === true)
 
-/** The hosts that a deletion leaves as they are, because they are away for good. */
+/** Returns the hosts that a cluster deletion leaves untouched, because they are permanently offline. */
 export const leftBehind = (request: RequestOf<'delete-cluster'> | undefined): ReadonlySet<HostId> =>
   new Set(request?.params.without)
 
-/** Orders whose end is still awaited: none of a host that a person has said to be off for good. */
+/**
+ * Returns the open orders that are still awaited, which excludes those of hosts the operator declared
+ * permanently offline.
+ */
 export const awaitedOrders = (
   open: readonly OpenOrder[],
   requests: readonly Request[],
@@ -51,7 +57,7 @@ export const awaitedOrders = (
   return open.filter(({ host }) => !gone.has(host))
 }
 
-/** The hosts from which a deletion still has to take something. */
+/** Returns the members that still have something for a cluster deletion to uninstall. */
 export const toUninstall = (input: PlanInput, request: RequestOf<'delete-cluster'>): readonly Member[] => {
   const away = leftBehind(request)
   return membersOf(input).filter(
@@ -59,7 +65,7 @@ export const toUninstall = (input: PlanInput, request: RequestOf<'delete-cluster
   )
 }
 
-/** The hosts from which a deletion has taken everything but their firewall. */
+/** Returns the members on which a cluster deletion has removed everything except the firewall. */
 export const toUnguard = (input: PlanInput, request: RequestOf<'delete-cluster'>): readonly Member[] => {
   const away = leftBehind(request)
   return membersOf(input).filter(
@@ -67,19 +73,22 @@ export const toUnguard = (input: PlanInput, request: RequestOf<'delete-cluster'>
   )
 }
 
-/** True once a server has read the kubeconfig that was asked for. */
+/** True once a server has read the requested kubeconfig. */
 export const isAnswered = (input: PlanInput, { id }: Request): boolean =>
   input.view.facts.answered?.value[id] === true
 
-/** True where the host has a whole snapshot of this name, of this cluster, that its token opens. */
+/**
+ * True if the host has a complete snapshot with this name that belongs to this cluster and decrypts with its
+ * token.
+ */
 export const hasSnapshot = (input: PlanInput, { own }: Member, name: string): boolean => {
   const held = own.snapshots[name]
   return held?.cluster === input.spec.cluster && held.foreign !== true
 }
 
 /**
- * A name for a snapshot of our own: another one where a server kept such a one of a cluster from before,
- * which its token does not open.
+ * Returns `name`, with a numeric suffix if a server still has a snapshot of that name from an earlier
+ * cluster, which this cluster's token can't decrypt.
  */
 export const freeName = (input: PlanInput, name: string): string => {
   const isTaken = (one: string): boolean =>
@@ -89,16 +98,19 @@ export const freeName = (input: PlanInput, name: string): string => {
   return free
 }
 
-/** True once the seed has promised the new incarnation, which it does when the snapshot is in its place. */
+/**
+ * True once the first server's claim has the new incarnation, which happens when the snapshot has been
+ * restored.
+ */
 export const isSnapshotInPlace = (input: PlanInput): boolean =>
   (seedOf(input)?.own.claim?.incarnation ?? 0) >= input.settled.incarnation
 
-/** The first snapshot of a cluster that was restored: it shows how much of it is there. */
+/** The name of the first snapshot after a restore. That snapshot shows how much data was restored. */
 export const firstAfter = (input: PlanInput): string => freeName(input, firstName(input.settled.incarnation))
 
-/** The name of the first snapshot of an incarnation, where no other cluster left one of that name. */
+/** The name of an incarnation's first snapshot, unless an earlier cluster left one with that name. */
 export const firstName = (incarnation: number): string => `restored-${String(incarnation)}`
 
-/** True where a server has a whole snapshot of this name. */
+/** True if any server has a complete snapshot with this name. */
 export const isHeld = (input: PlanInput, name: string): boolean =>
   membersOf(input, 'server').some((server) => hasSnapshot(input, server, name))

@@ -2,7 +2,7 @@ import { isStepKind, type Ms, type StepClass, type Time } from '@drover/protocol
 import { stepOf } from '../planner/actions/step-of.ts'
 
 const MINUTE = 60_000
-/** For a step's undo and its report. */
+/** Extra time for a step to undo its work and report the result. */
 const GRACE_MS = 2 * MINUTE
 
 /**

@@ -11,12 +11,11 @@ export const ABANDON_REASONS = {
   deadline: 'no result arrived before its deadline',
 } as const
 
-/** See {@link ABANDON_REASONS}. */
 export type AbandonReason = keyof typeof ABANDON_REASONS
 
 type Abandoned = { readonly kind: 'abandoned'; readonly at: Time; readonly reason: AbandonReason }
 
-/** Where an order stands; each state holds only what exists in it. Times are the coordinator's. */
+/** An order's state, with only the fields that exist in that state. Times are on the coordinator's clock. */
 export type OrderState =
   | { readonly kind: 'queued' }
   | { readonly kind: 'sent' | 'received'; readonly at: Time }
@@ -41,7 +40,7 @@ export type OrderState =
   | { readonly kind: 'superseded'; readonly at: Time; readonly by: string }
   | Abandoned
 
-/** What happens to an order; reports are the agent's own. */
+/** An event in an order's life. Reports come from the host's agent. */
 export type OrderEvent =
   | { readonly kind: 'sent'; readonly at: Time }
   | { readonly kind: 'reported'; readonly at: Time; readonly report: OrderReport }
@@ -51,12 +50,12 @@ export type OrderEvent =
 const ENDED: readonly OrderState['kind'][] = ['done', 'failed', 'refused', 'superseded', 'abandoned']
 
 /**
- * True once the coordinator has stopped waiting for it. The agent repeats its last report until it is
- * acknowledged, which changes nothing; only an abandoned order still takes its late result.
+ * True once the coordinator has stopped waiting for an order. Repeats of the agent's last report then change
+ * nothing, except that an abandoned order still accepts a late result.
  */
 export const isEnded = (state: OrderState): boolean => ENDED.includes(state.kind)
 
-/** True where the host may have begun with it, so that only the host can say how it ended. */
+/** True if the host may have started the order, so that only the host can say how it ended. */
 export const isBegun = (state: OrderState): boolean =>
   state.kind !== 'queued' && state.kind !== 'sent' && !isEnded(state)
 
@@ -90,8 +89,8 @@ const afterAbandoned = (state: Abandoned, event: OrderEvent): OrderState => {
 }
 
 /**
- * An order after an event. Only one that the host has not begun can be superseded; a step that runs ends by
- * itself.
+ * Applies an event to an order's state. Only an order that the host hasn't started can be superseded; a
+ * running step finishes on its own.
  */
 export const transitionOrder = (state: OrderState, event: OrderEvent): OrderState => {
   if (state.kind === 'abandoned') return afterAbandoned(state, event)

@@ -18,9 +18,11 @@ type Counts = {
   readonly left?: readonly HostId[]
 }
 
-/** What happens to a run. */
+/** An event in a run's state machine. */
 export type RunEvent =
-  /** A round of planning: how much there is to do, to wait for and in flight, and who gets it later. */
+  /**
+   * A planning round, with its numbers of actions, waits and open orders, and the offline agents it skips.
+   */
   | ({ readonly kind: 'planned' } & Counts)
   | { readonly kind: 'sent'; readonly key: ActionKey }
   | { readonly kind: 'order-done'; readonly key: ActionKey }
@@ -32,7 +34,7 @@ export type RunEvent =
   | { readonly kind: 'superseded'; readonly by: string }
   | { readonly kind: 'retried' }
 
-/** A run that has just been approved. */
+/** Creates the run for a plan that was just approved. */
 export const startRun = (id: string, forecast: string): Run => ({
   id,
   forecast,
@@ -40,25 +42,25 @@ export const startRun = (id: string, forecast: string): Run => ({
   state: { kind: 'running' },
 })
 
-/** True while the loop may send orders for it. */
+/** True while the reconciler may send orders for the run. */
 export const isActive = ({ state }: Pick<Run, 'state'>): boolean =>
   state.kind === 'running' || state.kind === 'waiting'
 
-/** True once nothing can bring it back: done, or superseded by a newer approval. */
+/** True if the run can't be resumed: it is done, or a newer approval superseded it. */
 export const isOver = ({ state }: Pick<Run, 'state'>): boolean =>
   state.kind === 'done' || state.kind === 'superseded'
 
-/** The agents that a run has ended without: they get what they missed when they are back. */
+/** Returns the offline agents that a run finished without. They get the missed changes when they are back. */
 export const leftBy = ({ state }: Pick<Run, 'state'>): readonly HostId[] =>
   state.kind === 'done' ? (state.left ?? []) : []
 
 /**
- * A run as it is kept: once it is over nobody asks how often each step was tried, which is as long as all
- * settings of the step.
+ * Returns a run as it is stored. A finished run drops its attempt counts, whose keys contain each step's full
+ * params.
  */
 export const keptRun = <R extends Run>(run: R): R => (isOver(run) ? { ...run, attempts: {} } : run)
 
-/** True where `retry` goes on with it: after a cancel or a pause, while it asks, or when it failed. */
+/** True if `retry` can resume the run: it is cancelled, paused, failed or waiting for the operator. */
 export const canRetry = (run: Pick<Run, 'state'>): boolean => !isActive(run) && !isOver(run)
 
 const NOTHING: Attempts = { sent: 0, done: 0, failed: 0 }
@@ -77,7 +79,7 @@ const planned = (run: Run, { actions, waits, open, left = [] }: Counts): Run => 
   return withState(run, left.length === 0 ? { kind: 'done' } : { kind: 'done', left })
 }
 
-/** What cannot get better by itself is not tried again before a person has looked at it. */
+/** A non-retryable failure stops the run until the operator has looked at it. */
 const failed = (run: Run, event: Extract<RunEvent, { kind: 'order-failed' }>): Run => {
   const next = spend(run, event.key, 'failed')
   return isActive(run) && !ERRORS[event.code].retryable
@@ -88,8 +90,7 @@ const failed = (run: Run, event: Extract<RunEvent, { kind: 'order-failed' }>): R
 const stopped = (run: Run, state: RunState): Run => (isActive(run) ? withState(run, state) : run)
 
 /**
- * That something was done is remembered; what failed, was taken back before it was sent, or had to be
- * repeated is not held against it.
+ * A retry remembers which actions succeeded, and resets the counts of failed, withdrawn and repeated ones.
  */
 const retried = (run: Run): Run => {
   const attempts = Object.entries(run.attempts).map(
@@ -117,15 +118,15 @@ const HANDLERS: Handlers = {
 }
 
 /**
- * A run after an event; one that cannot happen in its state changes nothing. Orders that end after a cancel
+ * Applies an event to a run, ignoring events that are invalid in its state. Orders that end after a cancel
  * are still counted.
  */
 export const transitionRun = (run: Run, event: RunEvent): Run =>
   (HANDLERS[event.kind] as (run: Run, event: RunEvent) => Run)(run, event)
 
 /**
- * Why an action waits for a person: it failed or had to be repeated too often, or the forecast does not hold
- * it.
+ * Explains why an action needs the operator: it failed or was repeated too often, or isn't in the approved
+ * plan.
  */
 export const whyAsk = (
   run: Run,

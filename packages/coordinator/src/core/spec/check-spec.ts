@@ -11,7 +11,7 @@ import { checkVersion } from './checks/version.ts'
 import { checkVip } from './checks/vip.ts'
 import { faultsAt, type Source, type Wrong } from './fault.ts'
 
-/** What one check finds in a spec that has the right form. */
+/** A semantic check of a spec that already matches the schema. */
 export type Check = (spec: ClusterSpec) => readonly Wrong[]
 
 const CHECKS: readonly Check[] = [
@@ -27,7 +27,9 @@ const CHECKS: readonly Check[] = [
   checkAddons,
 ]
 
-/** What a spec of the right form still says wrongly, each with its place in the text. */
+/**
+ * Runs all semantic checks on a schema-valid spec, and returns the errors with their positions in the text.
+ */
 export const checkSpec = (source: Source, spec: ClusterSpec): readonly Fault[] =>
   faultsAt(
     source,

@@ -1,4 +1,4 @@
-/** How many insertions, deletions, replacements or swaps of neighbours turn one word into the other. */
+/** Counts the insertions, deletions, substitutions and adjacent swaps that turn one word into the other. */
 export const editDistance = (a: string, b: string): number => {
   const rows: number[][] = [Array.from({ length: b.length + 1 }, (_, index) => index)]
   const at = (row: number, column: number): number => rows[row]?.[column] ?? 0
@@ -17,10 +17,7 @@ export const editDistance = (a: string, b: string): number => {
 
 const plain = (word: string): string => word.toLowerCase().replaceAll(/[-_]/g, '')
 
-/**
- * The known word nearest to what was written, where it is near enough to be meant: at most a third of its
- * letters differ.
- */
+/** Returns the known word closest to the input, or null if more than a third of its letters would differ. */
 export const nearest = (written: string, known: readonly string[]): string | null => {
   const short = plain(written.slice(0, 64))
   let best: string | null = null

@@ -3,13 +3,13 @@ import { type Document, isCollection, isMap, isPair, type LineCounter } from 'ya
 import { nearest } from './edit-distance.ts'
 import { lookalikeIn } from './lookalikes.ts'
 
-/** A parsed text with the means to say where something stands in it. */
+/** A parsed YAML document, with a line counter to locate its nodes. */
 export type Source = { readonly doc: Document; readonly lines: LineCounter }
 
-/** A way to a field, as zod names it. */
+/** The path to a spec field, in zod's format. */
 export type Path = readonly PropertyKey[]
 
-/** More faults than people read at a time. */
+/** The maximum number of errors reported for one spec. */
 export const MOST_FAULTS = 20
 
 const keyText = (key: unknown): string =>
@@ -23,10 +23,7 @@ const rangeOf = (node: unknown): number | null =>
     ? Number(node.range[0])
     : null
 
-/**
- * Offset of the key (or list item) that the path names; of its nearest parent that is there where it is
- * missing.
- */
+/** Returns the text offset of the key or list item at a path, or of its nearest existing parent. */
 const offsetOf = ({ doc }: Source, path: Path): number => {
   for (let depth = path.length; depth > 0; depth -= 1) {
     const parent = nodeAt(doc, path.slice(0, depth - 1))
@@ -40,7 +37,7 @@ const offsetOf = ({ doc }: Source, path: Path): number => {
   return 0
 }
 
-/** Line and column, both from 1, of an offset. */
+/** Converts a text offset to a one-based line and column. */
 export const placeOf = (
   lines: LineCounter,
   offset: number,
@@ -49,29 +46,29 @@ export const placeOf = (
   return { line: Math.max(1, line), column: Math.max(1, col) }
 }
 
-/** The line, from 1, of the field that a path names. */
+/** Returns the one-based line of the field at a path. */
 export const lineOf = (source: Source, path: Path): number =>
   placeOf(source.lines, offsetOf(source, path)).line
 
 const SHOWN = 100
 
-/** What stands there, shortened; null for nothing. */
+/** Formats a value for an error message, truncated. Returns null if there is no value. */
 export const shown = (value: unknown): string | null => {
   if (value === undefined || value === null) return null
   const text = typeof value === 'string' ? value : JSON.stringify(value)
   return text.length > SHOWN ? `${text.slice(0, SHOWN)}…` : text
 }
 
-/** What is wrong at one place of the spec. */
+/** A problem with one spec field, before its position in the text is known. */
 export type Wrong = {
   readonly path: Path
   readonly value?: unknown
   readonly reason: string
-  /** The names that are valid in the place of the path's last. */
+  /** The valid names for the last segment of the path, used for suggestions. */
   readonly known?: readonly string[]
 }
 
-/** A fault with its line and column; of letters that only look right it says just that. */
+/** Adds the line and column to an issue. If the text has lookalike letters, that replaces the reason. */
 export const faultAt = (source: Source, { path, value, reason, known }: Wrong): Fault => {
   const name = String(path.at(-1))
   const odd = lookalikeIn(known === undefined ? (shown(value) ?? '') : name)
@@ -84,7 +81,7 @@ export const faultAt = (source: Source, { path, value, reason, known }: Wrong): 
   }
 }
 
-/** The faults of a spec, one for each field: what follows from another fault is none. */
+/** Locates a spec's issues, keeping only the first for each field, because later ones follow from it. */
 export const faultsAt = (source: Source, wrong: readonly Wrong[]): readonly Fault[] => {
   const first = new Map(wrong.toReversed().map((one) => [one.path.map(String).join('.'), one]))
   return wrong

@@ -1,8 +1,8 @@
 import { compareVersions } from '@drover/protocol'
 
 /**
- * The feature gates that a spec may turn, each with the Kubernetes release that locked it to true
- * (kube_features.go); null while none has. Every one of them is known from v1.32 to v1.36.
+ * The feature gates that a spec may set, each with the Kubernetes release that locked it to true
+ * (kube_features.go), or null if none has. All of them exist from v1.32 to v1.36.
  */
 export const GATE_LOCKED_FROM: Readonly<Record<string, string | null>> = {
   GracefulNodeShutdown: null,
@@ -13,7 +13,7 @@ export const GATE_LOCKED_FROM: Readonly<Record<string, string | null>> = {
   UserNamespacesSupport: 'v1.36',
 }
 
-/** Why k3s of that version would not start with these `Gate=bool` pairs; null where it would. */
+/** Returns why this k3s version wouldn't start with these `Gate=bool` pairs, or null if it would. */
 export const lockedGate = (pairs: string, version: string): string | null => {
   for (const pair of pairs.split(',')) {
     const [gate = '', value] = pair.split('=')

@@ -1,10 +1,12 @@
 import { type ClusterSpec, compareVersions, type Finding, say } from '@drover/protocol'
 import { isNewer, NEWEST_KNOWN } from './options.ts'
 
-/** From here on k3s puts `*.example.com` into its certificate (dynamiclistener 0.9.0, k3s #14312). */
+/**
+ * The first k3s release that puts `*.example.com` into its certificate (dynamiclistener 0.9.0, k3s #14312).
+ */
 const WILDCARDS_FROM = 'v1.36.3+k3s1'
 
-/** What is no fault of a spec, but has to be known before it is approved. */
+/** Returns warnings about a valid spec that the operator should see before approving it. */
 export const findCaveats = ({ k3s: { version }, tlsSans }: ClusterSpec): readonly Finding[] => {
   const wildcards =
     compareVersions(version, WILDCARDS_FROM) < 0 ? tlsSans.filter((name) => name.startsWith('*')) : []

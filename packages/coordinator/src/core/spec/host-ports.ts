@@ -11,14 +11,14 @@ const ofManifest = ({ name, manifest = '' }: AddonSpec, hasServiceLb: boolean): 
     .ports.filter(({ isService }) => hasServiceLb || !isService)
     .map(({ by, port, isEverywhere }) => ({ by: `${by} of add-on ${name}`, port, isEverywhere }))
 
-/** Values of the spec may move a chart to other ports or hosts. */
+/** Chart values in the spec may move a chart to other ports or hosts. */
 const ofChart = (addon: AddonSpec, hasMetallb: boolean): readonly HostPort[] =>
   [
     ...(knownAddon(addon)?.ports ?? []).map(({ proto, port }) => `${proto}/${String(port)}`),
     ...(addon.name === 'traefik' && !hasMetallb ? WEB : []),
   ].map((port) => ({ by: `add-on ${addon.name}`, port, isEverywhere: addon.values === undefined }))
 
-/** The ports of hosts that the add-ons of a spec take, and k3s's own Traefik. */
+/** Returns the host ports used by a spec's add-ons and by k3s's bundled Traefik. */
 export const hostPortsIn = (spec: ClusterSpec): readonly HostPort[] => {
   const { addons = [] } = spec
   const off = disabledIn(spec)
@@ -28,7 +28,7 @@ export const hostPortsIn = (spec: ClusterSpec): readonly HostPort[] => {
   ]
   const own = hasServiceLb && !off.includes('traefik') ? WEB : []
   return [
-    // A HelmChartConfig may have moved it.
+    // A HelmChartConfig may have changed these ports.
     ...own.map((port) => ({ by: "k3s's own Traefik", port, isEverywhere: false })),
     ...addons.flatMap((addon) =>
       addon.manifest === undefined ? ofChart(addon, hasMetallb) : ofManifest(addon, hasServiceLb),

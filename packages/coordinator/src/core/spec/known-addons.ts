@@ -1,18 +1,18 @@
 import type { AddonSpec, ClusterSpec } from '@drover/protocol'
 
-/** What Drover knows of an add-on before it makes its files. */
+/** The metadata of a built-in add-on that is needed before its files are rendered. */
 export type KnownAddon = {
-  /** Fields of the spec that are for it alone. */
+  /** The spec fields that only this add-on accepts. */
   readonly takes: readonly (keyof AddonSpec)[]
-  /** Parts of k3s whose place it takes. */
+  /** The k3s components that this add-on replaces. */
   readonly disables: readonly string[]
-  /** Ports by which it reaches itself on other nodes. */
+  /** The ports that this add-on uses between nodes. */
   readonly ports: readonly { readonly proto: 'tcp' | 'udp'; readonly port: number }[]
 }
 
 const gossip = (['tcp', 'udp'] as const).map((proto) => ({ proto, port: 7_946 }))
 
-/** Add-ons that are known by name; each has its chart in the protocol, and its file in `planner/addons`. */
+/** The built-in add-ons. Each has its chart in the protocol package and its renderer in `planner/addons`. */
 export const KNOWN_ADDONS: Readonly<Record<string, KnownAddon>> = {
   metallb: { takes: ['pool'], disables: ['servicelb'], ports: gossip },
   longhorn: { takes: [], disables: [], ports: [] },
@@ -21,13 +21,13 @@ export const KNOWN_ADDONS: Readonly<Record<string, KnownAddon>> = {
   monitoring: { takes: [], disables: [], ports: [{ proto: 'tcp', port: 9_100 }] },
 }
 
-/** What is known of an add-on of a spec; undefined for one that is a manifest. */
+/** Returns a built-in add-on's metadata, or undefined for a custom manifest. */
 export const knownAddon = ({ name }: Pick<AddonSpec, 'name'>): KnownAddon | undefined =>
   Object.hasOwn(KNOWN_ADDONS, name) ? KNOWN_ADDONS[name] : undefined
 
 const known = ({ addons = [] }: Pick<ClusterSpec, 'addons'>): readonly KnownAddon[] =>
   addons.flatMap((addon) => knownAddon(addon) ?? [])
 
-/** Parts of k3s that the add-ons of a spec take the place of. */
+/** Returns the k3s components that a spec's add-ons replace. */
 export const disabledBy = (spec: Pick<ClusterSpec, 'addons'>): readonly string[] =>
   known(spec).flatMap(({ disables }) => disables)

@@ -1,4 +1,4 @@
-/** Letters of other scripts beside the Latin ones that they look like. */
+/** Pairs of a non-Latin letter and the Latin letter that it looks like. */
 const LETTERS = {
   Cyrillic: 'аaсcеeоoрpхxуyіiјjѕsһhԁdԛqԝwӏlѵvкkмmтtнhвbАAВBЕEКKМMНHОOРPСCТTХXІIЈJЅSУY',
   Greek: 'οoαaνvρpτtκkιiυuεeχxΑAΒBΕEΖZΗHΙIΚKΜMΝNΟOΡPΤTΥYΧX',
@@ -15,7 +15,10 @@ const latinOf = (letter: string): readonly [latin: string, script: string] | und
     ? [String.fromCharCode(letter.charCodeAt(0) - 0xfee0), 'full-width']
     : TABLE.get(letter)
 
-/** Why a word that looks right isn't, and how to type it; null for one that is of plain letters, or of none. */
+/**
+ * Detects letters that only look like ASCII, and returns the corrected text with an explanation. Null if
+ * there are none or the text wouldn't become ASCII.
+ */
 export const lookalikeIn = (text: string): { readonly meant: string; readonly reason: string } | null => {
   const letters = Array.from(text.slice(0, 200))
   const odd = letters.find((letter) => latinOf(letter) !== undefined)

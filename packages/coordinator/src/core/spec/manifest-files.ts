@@ -4,7 +4,7 @@ import { fieldAt, type KubeObject } from './manifest-objects.ts'
 /** A file for the servers' manifests folder. Its name is that of the add-on plus `suffix`. */
 export type ManifestFile = { readonly suffix: string; readonly text: string; readonly sha256: string }
 
-/** What keeps pods running, whose names begin with its own. */
+/** Workload kinds, whose pods' names start with the workload's name. */
 const WORKLOADS: readonly string[] = ['Deployment', 'StatefulSet', 'DaemonSet']
 
 const podsOf = ({ kind, name, space, fields }: KubeObject): readonly string[] => {
@@ -25,8 +25,8 @@ const fileOf = (suffix: string, objects: readonly KubeObject[]): readonly Manife
 const isDefinition = ({ kind }: KubeObject): boolean => kind === 'CustomResourceDefinition'
 
 /**
- * Objects as somebody wrote them. Definitions of new kinds have a file of their own: k3s never gets over a
- * file from which a kind and its objects go at once.
+ * Splits a manifest's objects into files, keeping their original text. CRDs get their own file, because k3s
+ * never recovers if a CRD and its objects are removed from one file together.
  */
 export const manifestFiles = (objects: readonly KubeObject[]): readonly ManifestFile[] => [
   ...fileOf('-crds', objects.filter(isDefinition)),

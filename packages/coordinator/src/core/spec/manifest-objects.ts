@@ -2,7 +2,7 @@ import { createDocumentParser, type DocumentParser } from './manifest-yaml.ts'
 
 type Fields = Readonly<Record<string, unknown>>
 
-/** A Kubernetes object of a manifest, with the text of its document. */
+/** A Kubernetes object from a manifest, with the text of its YAML document. */
 export type KubeObject = {
   readonly kind: string
   readonly name: string
@@ -11,7 +11,7 @@ export type KubeObject = {
   readonly text: string
 }
 
-/** The objects of a manifest, or the line where it is wrong, and why. */
+/** A manifest's objects, or an error with its line number. */
 export type ReadObjects =
   | { readonly objects: readonly KubeObject[]; readonly fault: null }
   | { readonly objects: null; readonly fault: string }
@@ -21,7 +21,7 @@ const isFields = (value: unknown): value is Fields =>
 
 const textOf = (value: unknown): string => (typeof value === 'string' ? value : '')
 
-/** `spec.replicas` of an object, by its keys. */
+/** Reads a nested field by its keys, e.g. `spec`, `replicas`. */
 export const fieldAt = (fields: unknown, ...keys: readonly string[]): unknown =>
   keys.reduce<unknown>((value, key) => (isFields(value) ? value[key] : undefined), fields)
 
@@ -41,10 +41,10 @@ const wrongWith = ({ kind, name, fields }: KubeObject): string | null => {
 
 type Found = readonly KubeObject[] | { readonly at: number; readonly reason: string }
 
-/** The first line that is neither empty nor a comment. */
+/** Matches the first line that is neither empty nor a comment. */
 const CONTENT = /^[ \t]*[^\s#]/m
 
-/** Each object of a List is one by itself, so that they can go into different files. */
+/** Expands a List into its items, so that they can go into different files. */
 const objectsIn = (value: Fields, text: string): readonly KubeObject[] => {
   const { kind, items } = value
   return kind === 'List' && Array.isArray(items)
@@ -63,7 +63,7 @@ const readOne = (text: string, parse: DocumentParser): Found => {
   return reason === undefined ? objects : { at: text.search(CONTENT), reason }
 }
 
-/** Reads the documents of a manifest as k3s does: a line that begins with three dashes ends each. */
+/** Parses a manifest's documents the way k3s does: any line that starts with three dashes ends a document. */
 export const readObjects = (text: string, parse: DocumentParser = createDocumentParser()): ReadObjects => {
   const pieces = text.split(/^---.*$/m)
   const objects: KubeObject[] = []

@@ -1,12 +1,15 @@
 import { fieldAt, type KubeObject } from './manifest-objects.ts'
 
-/** A port of hosts, as `tcp/80`, that something takes; `isEverywhere`: for certain, and on each of them. */
+/**
+ * A host port, such as `tcp/80`, and the workload that uses it. `isEverywhere` means that it certainly does
+ * so on every host.
+ */
 export type HostPort = { readonly by: string; readonly port: string; readonly isEverywhere: boolean }
 
-/** A host port of an object in a manifest. That of a Service is only taken where ServiceLB runs. */
+/** A host port of an object in a manifest. A Service uses it only if ServiceLB runs. */
 export type ManifestPort = HostPort & { readonly isService: boolean }
 
-/** Only so many ports of a manifest are compared with others. */
+/** The maximum number of a manifest's ports that are checked for conflicts. */
 const MAX_PORTS = 2_048
 
 const listAt = (fields: unknown, key: string): readonly unknown[] => {
@@ -30,7 +33,7 @@ const ofPods = ({ kind, fields }: KubeObject, by: string): readonly HostPort[] =
   )
 }
 
-/** ServiceLB gives a Service its ports on each host, or on those of the pool that its label names. */
+/** ServiceLB opens a Service's ports on every host, or only on the pool that its label names. */
 const ofService = ({ fields }: KubeObject, by: string): readonly HostPort[] => {
   const { spec } = fields
   if (fieldAt(spec, 'type') !== 'LoadBalancer' || fieldAt(spec, 'loadBalancerClass') !== undefined) return []
@@ -39,7 +42,7 @@ const ofService = ({ fields }: KubeObject, by: string): readonly HostPort[] => {
   return portsAt(spec, 'port').map((port) => ({ by, port, isEverywhere }))
 }
 
-/** The host ports that these objects take. */
+/** Returns the host ports that these objects use. */
 export const manifestPorts = (objects: readonly KubeObject[]): readonly ManifestPort[] =>
   objects
     .flatMap((object) => {

@@ -4,13 +4,13 @@ import { type ManifestPort, manifestPorts } from './manifest-ports.ts'
 import { parseLeniently } from './manifest-yaml.ts'
 import { createTextCache, type TextCache } from './text-cache.ts'
 
-/** All that Drover needs to know of a manifest, so that it is parsed only once. */
+/** Everything Drover needs from a manifest, so that it is parsed only once. */
 export type ManifestSummary = {
-  /** Why a spec can't have it. */
+  /** Why the manifest isn't allowed in a spec, or null if it is valid. */
   readonly fault: string | null
   readonly files: readonly ManifestFile[]
   readonly ports: readonly ManifestPort[]
-  /** Kind and name of each object whose deletion deletes data. */
+  /** The kind and name of each object whose deletion destroys data. */
   readonly dataObjects: readonly string[]
 }
 
@@ -21,7 +21,7 @@ const HOLDS_DATA: readonly string[] = [
   'CustomResourceDefinition',
 ]
 
-/** What a spec holds is shown to whoever may read it, and lies on the disk of each server. */
+/** Secrets are rejected, because a spec is visible to all its readers and is stored on every server. */
 const isSecret = ({ kind, fields }: KubeObject): boolean =>
   kind === 'Secret' && (fields['data'] !== undefined || fields['stringData'] !== undefined)
 
@@ -47,17 +47,17 @@ const summarize = (read: ReadObjects): ManifestSummary => {
 /** In characters: 16 manifests at the size limit. */
 const CACHE_SIZE = 8_388_608
 
-/** The summary of each manifest, by its text. Checking, planning and approving all ask for the same one. */
+/** Caches manifest summaries by text. Validation, planning and approval all need the same one. */
 export const manifestSummaries: TextCache<ManifestSummary> = createTextCache(CACHE_SIZE)
 const lenientSummaries = createTextCache<ManifestSummary>(CACHE_SIZE)
 
-/** Checks a manifest, unless the cache has the result. */
+/** Validates and summarizes a manifest, using the cache. */
 export const checkedManifest = (text: string): ManifestSummary =>
   manifestSummaries.get(text, () => summarize(readObjects(text)))
 
 /**
- * The summary of a manifest that has passed the check of any release. One that today's check refuses keeps
- * its objects, because k3s would delete whatever is missing from the files.
+ * Summarizes a manifest that any Drover release has accepted. It keeps its objects even if today's check
+ * rejects it, because k3s deletes whatever is missing from the files.
  */
 export const approvedManifest = (text: string): ManifestSummary => {
   const summary = checkedManifest(text)

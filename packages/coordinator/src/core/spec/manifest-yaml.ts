@@ -6,10 +6,10 @@ import { type Oddity, syntaxOddity } from './syntax-oddity.ts'
 /** The value of one YAML document, or its first error. */
 export type ParsedDocument = { readonly value: unknown } | { readonly error: Pick<Oddity, 'at' | 'reason'> }
 
-/** Parses the documents of one manifest, one call each. */
+/** Parses one document of a manifest per call. */
 export type DocumentParser = (text: string) => ParsedDocument
 
-/** How many values and characters the aliases of one manifest may stand for. */
+/** How many values and characters the aliases of one manifest may expand to. */
 const MAX_ALIASED = 2_000_000
 
 const TAG = 'tag:yaml.org,2002:'
@@ -41,7 +41,7 @@ const SCHEMA = FAILSAFE_SCHEMA.extend({
 
 const TOO_DEEP = 'is nested too deeply'
 
-/** Error messages of js-yaml, by their start, that need no look at the line. */
+/** js-yaml errors, by message prefix, that can be explained without looking at the line. */
 const REASONS: readonly (readonly [string, string])[] = [
   ['duplicated mapping key', 'this key is used twice'],
   ['nesting exceeded', TOO_DEEP],
@@ -56,8 +56,7 @@ const REASONS: readonly (readonly [string, string])[] = [
 ]
 
 /**
- * What comes along when text is copied. A manifest isn't corrected as a spec is, because it is applied as
- * written.
+ * Artifacts of copy and paste. Unlike a spec, a manifest isn't corrected, because it is applied as written.
  */
 const PASTED: readonly (readonly [RegExp, string])[] = [
   [/^```/m, 'this line is the fence of a Markdown code block: delete it'],
@@ -90,7 +89,9 @@ const errorOf = (text: string, error: unknown): ParsedDocument => {
   return { error: pastedIn(text) ?? syntaxOddity(text, { code: '', pos: [from, from] }) }
 }
 
-/** Returns a function that adds up what aliases stand for, and throws as soon as that is too much. */
+/**
+ * Returns a function that adds up the expanded size of aliases, and throws as soon as it exceeds the limit.
+ */
 const createAliasCounter = (): ((value: unknown, at: number) => void) => {
   let total = 0
   const count = (value: unknown, at: number, depth: number): void => {
@@ -120,7 +121,7 @@ export const createDocumentParser = (): DocumentParser => {
     try {
       if (!text.includes('&') || !text.includes('*')) return { value: load(text, options) ?? null }
       const value = load(text, { ...options, listener }) ?? null
-      count(value, 0) // finds an alias inside its own anchor
+      count(value, 0) // Detects an alias inside its own anchor.
       return { value }
     } catch (error) {
       return errorOf(text, error)

@@ -4,7 +4,7 @@ import { optionTable } from './options.ts'
 import { parseSpec } from './parse-spec.ts'
 
 const withOption = (line: string): string => replaced('{ disable: [traefik] }', `\n  ${line}`)
-/** The line that a fault says to type. */
+/** Extracts the suggested line from an error message. */
 const lineIn = (fault: string): string | undefined => /: type (.*)$/.exec(fault)?.[1]
 const told = (line: string): string | undefined => lineIn(faultsOf(withOption(line))[0] ?? '')
 

@@ -3,11 +3,13 @@ import { nearest } from './edit-distance.ts'
 import type { Option } from './option.ts'
 import { argExample } from './passed-args.ts'
 
-/** A word as it has to stand in YAML so that it stays this word, also within a list. */
+/** Quotes a value if YAML would otherwise read it differently, including inside a list. */
 const typed = (word: string): string =>
   /^[\w./=%<:-]+$/.test(word) && parse(word) === word ? word : JSON.stringify(word)
 
-/** What was probably meant by a word of another form: in small letters, without a scheme or a prefix length. */
+/**
+ * Guesses the intended value by lower-casing it, dropping a scheme or prefix length, or fixing separators.
+ */
 const mended = (word: string, pattern: RegExp): string | undefined => {
   const small = word.toLowerCase()
   const tries = [
@@ -19,7 +21,7 @@ const mended = (word: string, pattern: RegExp): string | undefined => {
   return tries.find((one) => pattern.test(one))
 }
 
-/** The flag that was meant, with a value that is let through; null where none is like it. */
+/** Suggests the closest allowed flag with a valid value, or null if none is similar. */
 const argMeant = (word: string, args: NonNullable<Option['args']>): string | null => {
   const [typedFlag = ''] = word.split(/[=\s]/)
   const flag = Object.hasOwn(args, typedFlag) ? typedFlag : nearest(typedFlag, Object.keys(args))
@@ -34,8 +36,8 @@ const wordMeant = (word: string, { choices, form, args, example = '' }: Option):
 }
 
 /**
- * What to type in place of a value that is refused, as the end of its sentence: the whole line, with what was
- * meant where that can be told, else with an example. Empty where there is nothing of the kind.
+ * Returns the suffix of an error message that suggests a full replacement line, with the likely intended
+ * value or an example. Empty if there is no suggestion.
  */
 export const typeLine = (name: string, option: Option, value: unknown): string => {
   if (option.type === 'bool') return `: type ${name}: ${String(value !== 0)}`

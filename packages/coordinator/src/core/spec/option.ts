@@ -1,26 +1,26 @@
 import type { Role } from '@drover/protocol'
 
-/** How k3s reads an option: `list` may be given several times. */
+/** A k3s option's value type. A `list` option may be repeated. */
 export type OptionType = 'bool' | 'int' | 'string' | 'list'
 
-/** One k3s option: who knows it, how it is typed, and what it may be. */
+/** A k3s option: the roles that accept it, its type and its allowed values. */
 export type Option = {
   readonly on: Role | 'both'
   readonly type: OptionType
-  /** The only values that are let through. */
+  /** The only allowed values. */
   readonly choices?: readonly string[]
-  /** The form that a word must have, and the same in words. */
+  /** The pattern that a value must match, and its description for error messages. */
   readonly form?: {
     readonly pattern: RegExp
     readonly text: string
-    /** What a pattern can't tell. */
+    /** An extra check that a pattern can't express. */
     readonly fits?: (word: string) => boolean
   }
-  /** A value as it may be typed, where neither the choices nor the kind of the option have one. */
+  /** An example value, for options whose type or choices don't provide one. */
   readonly example?: string
-  /** `flag=value` pairs that are let through: flag to the pattern of its value. */
+  /** The allowed `flag=value` pairs, as a map from each flag to the pattern of its value. */
   readonly args?: Readonly<Record<string, RegExp>>
 }
 
-/** Option names, without dashes, to what they are. */
+/** k3s options by name, without the leading dashes. */
 export type OptionTable = Readonly<Record<string, Option>>

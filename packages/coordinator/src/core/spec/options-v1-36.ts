@@ -41,9 +41,9 @@ const PORTS = {
 const MODULES = { pattern: /^[\w*.]+=\d{1,2}(?:,[\w*.]+=\d{1,2})*$/, text: 'pairs such as controller=4' }
 
 /**
- * The options of `k3s server` and `k3s agent` that a spec may use, without those that Drover owns. Names,
- * kinds and roles are those that v1.36 prints for `--help` (held against a binary where `K3S_BIN` names one);
- * its flags differ from v1.32.4's only in `etcd-s3-*`.
+ * The `k3s server` and `k3s agent` options that a spec may use, excluding those that Drover sets. Names,
+ * types and roles come from v1.36's `--help`, and are checked against the binary in `K3S_BIN` if set. They
+ * differ from v1.32.4's only in `etcd-s3-*`.
  */
 export const OPTIONS_V1_36: OptionTable = {
   'cluster-dns': { ...server, type: 'list', form: ADDRESS, example: '10.43.0.10' },

@@ -1,15 +1,15 @@
 import { type ClusterSpec } from '@drover/protocol'
 import { optionsFor } from './options.ts'
 
-/** How pods of different hosts reach each other. */
+/** How pods on different hosts reach each other. */
 export type Overlay = {
-  /** Flannel's name for it. */
+  /** The flannel backend's name. */
   readonly backend: string
-  /** The UDP ports that carry it; none where packets travel as they are. */
+  /** The UDP ports that carry pod traffic. Empty if packets aren't encapsulated. */
   readonly ports: readonly number[]
-  /** Bytes that flannel takes off the MTU of the node interface for pods. */
+  /** The bytes that flannel subtracts from the node interface's MTU for pods. */
   readonly overhead: number
-  /** What the kernel needs for it. */
+  /** The kernel modules that the backend needs. */
   readonly modules: readonly string[]
 }
 
@@ -18,13 +18,13 @@ const BACKENDS: Readonly<Record<string, Omit<Overlay, 'backend'>>> = {
   'wireguard-native': { ports: [51_820, 51_821], overhead: 80, modules: ['wireguard'] },
 }
 
-/** The pod network of a spec (k3s docs, inbound rules). */
+/** Returns a spec's pod network, with the ports from k3s's documented inbound rules. */
 export const overlayOf = (spec: ClusterSpec): Overlay => {
   const backend = String(optionsFor(spec, 'server')['flannel-backend'] ?? 'vxlan')
   return { backend, ...(BACKENDS[backend] ?? { ports: [], overhead: 0, modules: [] }) }
 }
 
-/** Where a spec says which one it has. */
+/** Returns the path of the spec field that sets the flannel backend. */
 export const backendPath = ({ network, serverOptions }: ClusterSpec): readonly string[] => {
   if (network.flannel !== undefined) return ['network', 'flannel']
   return [Object.hasOwn(serverOptions, 'flannel-backend') ? 'serverOptions' : 'options', 'flannel-backend']

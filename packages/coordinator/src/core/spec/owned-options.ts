@@ -60,7 +60,7 @@ export const OWNED_OPTIONS: Readonly<Record<string, string>> = {
   'write-kubeconfig-group': 'only root can read the kubeconfig',
 }
 
-/** What to use instead of an option that Drover owns; undefined where it does not own it. */
+/** Returns what to use instead of an option that Drover sets, or undefined if Drover doesn't set it. */
 export const ownedBy = (name: string): string | undefined => {
   if (Object.hasOwn(OWNED_OPTIONS, name)) return OWNED_OPTIONS[name]
   if (/^etcd-(?:snapshot|disable-snapshots|s3)/.test(name)) return snapshots
@@ -78,7 +78,7 @@ const REFUSED_OPTIONS: Readonly<Record<string, string>> = {
   'kube-cloud-controller-manager-arg': "isn't allowed",
 }
 
-/** Why a spec may not use an option although k3s knows it; undefined where nothing is against it. */
+/** Returns why a spec may not use a k3s option, or undefined if it may. */
 export const refusedBecause = (name: string): string | undefined => {
   if (Object.hasOwn(REFUSED_OPTIONS, name)) return REFUSED_OPTIONS[name]
   const owned = ownedBy(name)

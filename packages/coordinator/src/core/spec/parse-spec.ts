@@ -13,8 +13,8 @@ import { schemaFaults } from './schema-faults.ts'
 import { type SpecFiles, withFiles } from './with-files.ts'
 
 /**
- * A cluster spec, with notes of what was read as meant, and the word by which it names its release, if it is
- * one; or every fault of its text with line, column, value, reason and the nearest key that exists.
+ * A valid cluster spec, with notes on normalized fields and its version alias, if any. Or all errors in its
+ * text, each with line, column, value, reason and the closest valid key.
  */
 export type ParsedSpec =
   | {
@@ -26,7 +26,10 @@ export type ParsedSpec =
   | {
       readonly spec: null
       readonly faults: readonly Fault[]
-      /** It names its release by a word, and none was chosen for that: these are its faults only if none is. */
+      /**
+       * Set if the spec uses a version alias that hasn't been resolved. The errors apply only if it stays
+       * unresolved.
+       */
       readonly asked?: ReleaseAsked
     }
 
@@ -53,10 +56,10 @@ const judge = (source: Source, { value, understood }: Meant, release: FoundRelea
 }
 
 const VERSION = ['k3s', 'version']
-/** What else is wrong with a spec is judged by this where no release was found. */
+/** If no release was found, the rest of the spec is validated against this version. */
 const STAND_IN = `${NEWEST_KNOWN}.0+k3s1`
 
-/** Judges a spec with the release that was chosen, where it names one by a word. */
+/** Validates a spec, replacing a version alias with the chosen release. */
 const judgeRelease = (source: Source, meant: Meant, release: Release | null): ParsedSpec => {
   const asked = releaseAskedIn(meant.value)
   if (asked === null) return judge(source, meant, null)
@@ -83,9 +86,8 @@ const read = (
 }
 
 /**
- * Reads a spec as a person wrote it; never throws. What is right as it stands is taken so; anything else is
- * read again as it was meant. `release`: what was chosen for the word that stands for its release; `files`:
- * what it names.
+ * Parses and validates a spec, and never throws. A spec that isn't valid as written is normalized and
+ * validated again. `release` resolves its version alias, and `files` has the contents of the files it names.
  */
 export const parseSpec = (
   text: string,

@@ -20,7 +20,7 @@ const proxyMode = /^(?:iptables|ipvs|nftables)$/
 const resources = /^[a-z0-9.-]+=[0-9.]+(?:m|Ki|Mi|Gi|%)?(?:,[a-z0-9.-]+=[0-9.]+(?:m|Ki|Mi|Gi|%)?)*$/
 const eviction = /^[a-z.A-Z]+<[0-9.]+(?:Ki|Mi|Gi|%)?(?:,[a-z.A-Z]+<[0-9.]+(?:Ki|Mi|Gi|%)?)*$/
 
-/** A value of each form, as it may be typed. */
+/** An example value for each pattern. */
 const VALUES: ReadonlyMap<RegExp, string> = new Map([
   [count, '100'],
   [span, '30s'],
@@ -40,14 +40,14 @@ const VALUES: ReadonlyMap<RegExp, string> = new Map([
   [eviction, 'memory.available<5%'],
 ])
 
-/** A flag with a value that is let through, as it may be typed. */
+/** Returns `flag=value` with a valid example value. */
 export const argExample = (args: Readonly<Record<string, RegExp>>, name: string): string => {
   const pattern = args[name]
   return `${name}=${(pattern === undefined ? undefined : VALUES.get(pattern)) ?? ''}`
 }
 
 /**
- * What may be passed on to kube-apiserver: auditing, admission, OIDC, limits and ciphers; nothing that
+ * The flags that a spec may pass to kube-apiserver: auditing, admission, OIDC, limits and ciphers. None
  * weakens authentication or authorization.
  */
 export const API_SERVER_ARGS: Readonly<Record<string, RegExp>> = {
@@ -78,7 +78,7 @@ export const API_SERVER_ARGS: Readonly<Record<string, RegExp>> = {
   'tls-min-version': tlsVersion,
 }
 
-/** What may be passed on to kube-controller-manager. */
+/** The flags that a spec may pass to kube-controller-manager. */
 export const CONTROLLER_ARGS: Readonly<Record<string, RegExp>> = {
   'feature-gates': gates,
   'node-monitor-grace-period': span,
@@ -89,7 +89,7 @@ export const CONTROLLER_ARGS: Readonly<Record<string, RegExp>> = {
   'tls-min-version': tlsVersion,
 }
 
-/** What may be passed on to kube-scheduler. */
+/** The flags that a spec may pass to kube-scheduler. */
 export const SCHEDULER_ARGS: Readonly<Record<string, RegExp>> = {
   'feature-gates': gates,
   profiling: off,
@@ -97,7 +97,7 @@ export const SCHEDULER_ARGS: Readonly<Record<string, RegExp>> = {
   'tls-min-version': tlsVersion,
 }
 
-/** What may be passed on to the kubelet; nothing that opens its port to strangers. */
+/** The flags that a spec may pass to the kubelet. None opens its port to unauthenticated clients. */
 export const KUBELET_ARGS: Readonly<Record<string, RegExp>> = {
   'container-log-max-files': count,
   'container-log-max-size': size,
@@ -119,7 +119,7 @@ export const KUBELET_ARGS: Readonly<Record<string, RegExp>> = {
   'tls-min-version': tlsVersion,
 }
 
-/** What may be passed on to kube-proxy. */
+/** The flags that a spec may pass to kube-proxy. */
 export const PROXY_ARGS: Readonly<Record<string, RegExp>> = {
   'conntrack-max-per-core': count,
   'conntrack-min': count,

@@ -1,9 +1,9 @@
 import { type ClusterSpec, parseAddress, parseCidr } from '@drover/protocol'
 
-/** Addresses from the first to the last, as numbers. */
+/** An inclusive range of IP addresses, as numbers. */
 export type Pool = { readonly family: 4 | 6; readonly first: bigint; readonly last: bigint }
 
-/** `10.0.0.100-10.0.0.150` or `10.0.0.128/25`; null for what is neither. */
+/** Parses `10.0.0.100-10.0.0.150` or `10.0.0.128/25`. Returns null for anything else. */
 export const poolOf = (text: string): Pool | null => {
   const cidr = parseCidr(text)
   if (cidr !== null) {
@@ -17,20 +17,20 @@ export const poolOf = (text: string): Pool | null => {
     : null
 }
 
-/** True where an address is one of a pool's. */
+/** True if the pool contains the address. */
 export const isInPool = ({ family, first, last }: Pool, ip: string): boolean => {
   const address = parseAddress(ip)
   return address !== null && address.family === family && first <= address.value && address.value <= last
 }
 
-/** True where two pools have an address in common. */
+/** True if two pools have an address in common. */
 export const poolsMeet = (a: Pool, b: Pool): boolean =>
   a.family === b.family && a.first <= b.last && b.first <= a.last
 
-/** Addresses that hosts answer ARP for beside their own: `what` is the field of the spec, `text` its value. */
+/** Extra addresses that hosts answer ARP for. `what` is the spec field and `text` is its value. */
 export type Announced = { readonly what: 'vip' | 'pool'; readonly text: string; readonly pool: Pool }
 
-/** The shared address and the pools of a spec. */
+/** Returns a spec's virtual IP and load balancer pools. */
 export const announcedIn = ({
   vip,
   addons = [],

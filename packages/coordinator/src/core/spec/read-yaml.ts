@@ -13,14 +13,14 @@ import {
 import { MOST_FAULTS, placeOf, type Source } from './fault.ts'
 import { type Oddity, syntaxOddity } from './syntax-oddity.ts'
 
-/** A spec is a few lines; what is larger than 256 Ki characters is no spec. */
+/** The maximum length of a spec. Real specs are only a few lines long. */
 export const MAX_SPEC = 262_144
-/** The most lines and values; a thousand servers and a thousand agents are half of it. */
+/** The maximum number of lines and values. A thousand servers and a thousand agents use half of it. */
 const MAX_VALUES = 4_000
 
 /**
- * The document, or what is wrong with the text. `isAmbiguous`: it has a number with a leading zero, which
- * only the field that it is for can tell.
+ * A parsed YAML document and its errors. `isAmbiguous` means that it has a number with a leading zero, whose
+ * meaning depends on the field.
  */
 export type ReadYaml = {
   readonly source: Source
@@ -28,7 +28,7 @@ export type ReadYaml = {
   readonly isAmbiguous: boolean
 }
 
-/** Where each anchor stands is told, and so are aliases of none. */
+/** Reports anchors where they are defined, aliases that have no anchor, and tags. */
 const oddityOf = (node: unknown, anchors: ReadonlySet<string>): string | null => {
   if (isAlias(node))
     return anchors.has(node.source)
@@ -51,7 +51,7 @@ const twice = ({ items }: YAMLMap): readonly Oddity[] => {
   })
 }
 
-/** Whatever two readers of YAML could understand differently. */
+/** Finds anything that two YAML parsers could read differently. */
 const findOddities = ({ doc }: Source): readonly Oddity[] => {
   const found: Oddity[] = []
   const anchors = new Set<string>()
@@ -90,16 +90,15 @@ const hasLeadingZero = ({ doc }: Source): boolean => {
   return found
 }
 
-/** How much there is to read: a value costs more than a comment. */
+/** Estimates the parsing cost of a text. A value costs more than a comment. */
 const sizeOf = (text: string): number =>
   (text.match(/[,[{]|- |\n(?=[ \t]*[^\s#])/g)?.length ?? 0) + (text.match(/\n/g)?.length ?? 0) / 4
 
-/** Levels of indentation. */
 const DEEPEST = 40
-/** Levels of lists and mappings, indented or in brackets. */
+/** The maximum nesting of lists and mappings, whether indented or in brackets. */
 export const MAX_DEPTH = 100
 
-/** True where sections stand in sections, over and over: the parser's time grows with the square of it. */
+/** True if the text has too many indentation levels. Parsing time grows quadratically with them. */
 export const isDeep = (text: string): boolean => {
   const open: number[] = []
   for (const [indent] of text.matchAll(/^ *(?=[^\s#])/gm)) {
@@ -112,7 +111,9 @@ export const isDeep = (text: string): boolean => {
 /** A value of a valid spec takes at most five tokens. */
 const MAX_TOKENS = 5 * MAX_VALUES
 
-/** Counts what {@link sizeOf} can't see, such as stray brackets: the parser makes an error of each. */
+/**
+ * Counts what {@link sizeOf} misses, such as stray brackets, each of which makes the parser create an error.
+ */
 const hasTooManyTokens = (text: string): boolean => {
   if (text.length <= MAX_TOKENS) return false
   let count = 0
@@ -132,13 +133,13 @@ const OPTIONS = {
   version: '1.2',
   schema: 'core',
   merge: false,
-  uniqueKeys: false, // it compares each key with each other
+  uniqueKeys: false, // The library's own check takes quadratic time.
   prettyErrors: false,
 } as const
 
 /**
- * Reads YAML 1.2 by the core schema: one document, no aliases, anchors, tags, merge or duplicate keys; a
- * warning is an error. Of what is no YAML only the first fault is told: the others follow from it.
+ * Parses one YAML 1.2 document with the core schema, rejecting aliases, anchors, tags, merge keys, duplicate
+ * keys and warnings. Only the first syntax error is reported, because the others follow from it.
  */
 export const readYaml = (text: string): ReadYaml => {
   const lines = new LineCounter()

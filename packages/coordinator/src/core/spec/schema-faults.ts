@@ -10,15 +10,12 @@ import { lineFault } from './syntax-oddity.ts'
 
 type Issue = z.core.$ZodIssue
 
-/** What is wrong, and the paths of fields that only seem to be missing because of it. */
+/** A spec issue, with the paths of fields that only appear to be missing because of it. */
 type Told = Wrong & { readonly explains?: readonly string[] }
 
 const nameOf = (path: Path): string => path.map(String).join('.')
 
-/**
- * The key before this one, where nothing stands behind it and the section has such a key: indentation is
- * missing.
- */
+/** Detects missing indentation: returns an earlier empty key whose section accepts this key. */
 const ownerOf = ({ doc }: Source, path: Path, key: string): string | undefined => {
   const map: unknown = path.length === 0 ? doc.contents : doc.getIn(path, true)
   if (!isMap(map)) return undefined
@@ -44,7 +41,7 @@ const unknownKey = (source: Source, path: Path, key: string): Told | null => {
   return meant === null ? null : { ...at, reason: 'is unknown here', known }
 }
 
-/** Keys that are like no other are one fault, so that the valid ones are listed once. */
+/** Unknown keys that resemble no valid key become one error, so that the valid keys are listed once. */
 const unknownKeys = (source: Source, path: Path, keys: readonly string[]): readonly Told[] => {
   const told = keys.slice(0, 100).map((key) => ({ key, fault: unknownKey(source, path, key) }))
   const [first, ...more] = told.flatMap(({ key, fault }) => (fault === null ? [key] : []))
@@ -59,7 +56,7 @@ const unknownKeys = (source: Source, path: Path, keys: readonly string[]): reado
 const listed = (names: readonly string[]): string =>
   names.length > 5 ? `${names.slice(0, 5).join(', ')} and ${String(names.length - 5)} more` : names.join(', ')
 
-/** Of a union the branch that went furthest is the one that was meant; none where all of them stopped at once. */
+/** The union branch that matched deepest is taken as the intended one. Undefined if all failed at the top. */
 const deepest = (branches: readonly (readonly Issue[])[]): Issue | undefined =>
   branches
     .flat()
@@ -72,7 +69,7 @@ const valueAt = (source: Source, path: Path): unknown => {
   return isScalar(found) && found.value !== null ? (found.source ?? found.value) : undefined
 }
 
-/** Of two ranges the first that can stay: the line as it must stand. */
+/** Builds the error for two ranges in one field, suggesting a line with the first usable one. */
 const oneRange = (path: Path, value: unknown): string => {
   const ranges = [value].flat().flatMap((one) => String(one).split(/[\s,]+/))
   const range =
@@ -99,7 +96,7 @@ const wrongOf = (source: Source, issue: Issue): readonly Told[] => {
   return [{ path, value, reason: isMissing ? `is missing: add ${exampleOf(path)}` : reasonFor(issue, value) }]
 }
 
-/** What the schema refuses, each with its place, what stands there and the nearest key that exists. */
+/** Converts zod issues to spec errors, each with its position, value and the closest valid key. */
 export const schemaFaults = (source: Source, issues: readonly Issue[]): readonly Fault[] => {
   const told = issues.slice(0, 100).flatMap((issue) => wrongOf(source, issue))
   const explained = new Set(told.flatMap(({ explains = [] }) => explains))

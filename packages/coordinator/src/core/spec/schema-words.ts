@@ -4,7 +4,7 @@ import type { Path } from './fault.ts'
 
 type Issue = z.core.$ZodIssue
 
-/** Fields as they may be typed; `*` is any place in a list. */
+/** An example line for each field. `*` stands for any list index. */
 const EXAMPLES: Readonly<Record<string, string>> = {
   cluster: 'cluster: home',
   k3s: 'k3s: { version: stable }',
@@ -60,7 +60,7 @@ const EXAMPLES: Readonly<Record<string, string>> = {
 const generic = (path: Path): string =>
   path.map((key) => (typeof key === 'number' ? '*' : String(key))).join('.')
 
-/** A field as it may be typed. */
+/** Returns an example line for a spec field. */
 export const exampleOf = (path: Path): string => EXAMPLES[generic(path)] ?? `${String(path.at(-1))}: VALUE`
 
 const KINDS: Readonly<Record<string, string>> = {
@@ -91,7 +91,7 @@ const bound = (issue: Issue): string | null => {
 const TOP =
   'this is no cluster spec: it has lines such as cluster: home, k3s: { version: stable } and servers: { count: 1 }'
 
-/** What a field takes, where the schema only says that this isn't it. */
+/** Describes the format of fields for which zod's own message isn't helpful. */
 const FORMS: Readonly<Record<string, string>> = {
   'k3s.version':
     'must be stable, latest, a line such as 1.36, or a complete release tag such as v1.36.2+k3s1',
@@ -110,7 +110,7 @@ const FORMS: Readonly<Record<string, string>> = {
   'tlsSans.*': 'must be a hostname or an address, without scheme and port',
 }
 
-/** Forms of which the schema says no more than that they don't fit. */
+/** True for zod's generic messages, which only say that a value is invalid. */
 const isUnsaid = (message: string): boolean => message.startsWith('Invalid ')
 
 const ownWords = (issue: Issue): string => {
@@ -121,7 +121,7 @@ const ownWords = (issue: Issue): string => {
   return isUnsaid(message) ? 'has the wrong form' : message
 }
 
-/** What the schema refuses, in our words, with the line as it may be typed. */
+/** Turns a zod issue into a readable message, with an example line where that helps. */
 export const wordsFor = (issue: Issue): string => {
   if (issue.path.length === 0) return TOP
   const form = FORMS[generic(issue.path)]

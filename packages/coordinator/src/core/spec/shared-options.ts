@@ -1,7 +1,7 @@
 import type { ClusterSpec } from '@drover/protocol'
 import { optionsFor } from './options.ts'
 
-/** Options of servers that k3s's agents ask them for as they start, and only then. */
+/** Server options that k3s agents fetch from a server, only at startup. */
 const SHARED = [
   'disable-cloud-controller',
   'disable-kube-proxy',
@@ -15,7 +15,7 @@ const SHARED = [
   'system-default-registry',
 ] as const
 
-/** True where agents that were started under one spec have to start again to go by the other. */
+/** True if both specs have the same inherited options, so agents don't need a restart. */
 export const isSharedAlike = (one: ClusterSpec, other: ClusterSpec): boolean => {
   const [a, b] = [optionsFor(one, 'server'), optionsFor(other, 'server')]
   return SHARED.every((name) => JSON.stringify(a[name]) === JSON.stringify(b[name]))

@@ -1,12 +1,12 @@
 import { lookalikeIn } from './lookalikes.ts'
 
-/** What is wrong at an offset of the text, and what stands there. */
+/** A problem at an offset in YAML text, with the offending text. */
 export type Oddity = { readonly at: number; readonly reason: string; readonly value: string | null }
 
-/** What the YAML library found, by its code. */
+/** An error from the YAML library, with its code and position. */
 type Found = { readonly code: string; readonly pos: readonly [number, number] }
 
-/** These need no look at the line. */
+/** Errors that can be explained without looking at the line. */
 const REASONS: Readonly<Record<string, string>> = {
   MULTIPLE_DOCS: 'a second document starts here: a spec is a single document',
   TAB_AS_INDENT: 'this line is indented with a tab: use spaces',
@@ -17,7 +17,7 @@ const REASONS: Readonly<Record<string, string>> = {
 }
 
 const KEY = String.raw`(?:- +)?[A-Za-z][\w.-]*`
-/** Lines that say by themselves what is wrong, with the line as it must be typed. */
+/** Common mistakes that can be recognized from one line, each with the corrected line. */
 const LINES: readonly (readonly [RegExp, (found: readonly string[]) => string])[] = [
   [
     new RegExp(`^(${KEY}):([^\\s:/].*)$`),
@@ -46,7 +46,7 @@ const LINES: readonly (readonly [RegExp, (found: readonly string[]) => string])[
 /** A longer line is neither searched nor repeated in a message. */
 const MAX_LINE = 500
 
-/** Why one line of a spec is none, as far as it says so by itself; null where it does not. */
+/** Explains a mistake that is visible in a single spec line, or returns null if there is none. */
 export const lineFault = (line: string): string | null => {
   if (line.length > MAX_LINE) return null
   const text = line.replace(/(?:^|\s)#.*$/, '').trim()
@@ -61,7 +61,7 @@ export const lineFault = (line: string): string | null => {
 
 const CLOSING: Readonly<Record<string, string>> = { '{': '}', '[': ']' }
 
-/** The bracket or quote that opens and isn't closed, or closes and was never opened. */
+/** Finds a bracket or quote that is never closed, or a bracket that was never opened. */
 const unbalanced = (text: string): Oddity | null => {
   const open: { readonly at: number; readonly closing: string }[] = []
   for (const found of text.matchAll(
@@ -88,7 +88,7 @@ const unbalanced = (text: string): Oddity | null => {
 const INDENTED =
   "this line doesn't fit the ones above it: keys that belong together start in the same column, and what belongs to a key starts two spaces further right"
 
-/** The line at an offset, or the next one before it that isn't empty. */
+/** Returns the line at an offset, or the closest non-empty line before it. */
 const lineAt = (text: string, offset: number): { readonly at: number; readonly line: string } => {
   const before = text.slice(0, offset).trimEnd()
   const isOwn = text.slice(text.lastIndexOf('\n', offset - 1) + 1).trimStart() !== ''
@@ -97,7 +97,7 @@ const lineAt = (text: string, offset: number): { readonly at: number; readonly l
   return { at: start + line.length - line.trimStart().length, line }
 }
 
-/** What keeps a text from being YAML, in words that say what to type. */
+/** Explains a YAML syntax error, including what to type instead. */
 export const syntaxOddity = (text: string, { code, pos: [offset] }: Found): Oddity => {
   const reason = REASONS[code]
   if (reason !== undefined) return { at: offset, reason, value: null }

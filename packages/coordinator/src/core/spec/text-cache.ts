@@ -1,4 +1,4 @@
-/** The results of a pure function of a text. `set` adds one that another thread has computed. */
+/** A cache for a pure function of a text. `set` adds a result that another thread has computed. */
 export type TextCache<T> = {
   readonly get: (text: string, compute: () => T) => T
   readonly set: (text: string, value: T) => void

@@ -1,4 +1,4 @@
-/** Contents of files that a spec names, by the name as it stands there. */
+/** The contents of the files that a spec refers to, keyed by the name used in the spec. */
 export type SpecFiles = Readonly<Record<string, string>>
 
 type Fields = Readonly<Record<string, unknown>>
@@ -13,7 +13,10 @@ const withFile = (addon: unknown, files: SpecFiles): unknown => {
     : addon
 }
 
-/** A spec with the content of a file wherever it names one: that is what is judged, approved and kept. */
+/**
+ * Replaces each manifest file name in a spec with the file's content. The result is what gets validated,
+ * approved and stored.
+ */
 export const withFiles = (spec: unknown, files: SpecFiles): unknown =>
   isFields(spec) && Array.isArray(spec['addons'])
     ? { ...spec, addons: spec['addons'].map((addon: unknown) => withFile(addon, files)) }

@@ -1,6 +1,8 @@
 import type { ClusterSpec } from '@drover/protocol'
 
-/** A spec that names another host in the place of one; a named agent may have no successor. */
+/**
+ * Returns the spec with one named host replaced by another. An agent may be removed without a replacement.
+ */
 export const withOtherHost = (spec: ClusterSpec, name: string, other: string | undefined): ClusterSpec => {
   const put = (names: readonly string[]): string[] =>
     names.map((one) => (one === name && other !== undefined ? other : one))

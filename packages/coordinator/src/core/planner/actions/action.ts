@@ -10,15 +10,15 @@ import {
 } from '@drover/protocol'
 import { stepOf } from './step-of.ts'
 
-/** True for the classes of which a cluster's servers bear one change at a time. */
+/** True for the step classes that may run on only one of a cluster's servers at a time. */
 export const isDisruptive = (kind: StepClass): boolean =>
   kind === 'disrupt' || kind === 'membership' || kind === 'destroy'
 
-/** What identifies an action: `kind@host#` and the canonical JSON of its params. */
+/** An action's identity: `kind@host#` followed by the canonical JSON of its params. */
 export const actionKey = (kind: StepKind, host: HostId, params: Json): string =>
   `${kind}@${host}#${canonicalJson(params)}`
 
-/** One step for one host, with the class that its params give it. */
+/** Builds an action (one step for one host), deriving its step class from the params. */
 export const makeAction = <K extends StepKind>(
   step: readonly [kind: K, host: HostId],
   params: StepParams<K>,

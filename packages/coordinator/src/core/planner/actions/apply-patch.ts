@@ -14,8 +14,7 @@ import { stepOf } from './step-of.ts'
 type Hosts = Record<HostId, HostView>
 
 /**
- * A host that facts arrive from is connected, and there is one of it; what others say of one does not make it
- * so.
+ * Facts from the host itself mark it as online and not cloned. Facts that other hosts report about it don't.
  */
 const patchHost = (host: HostView, facts: Partial<HostFacts>, now: Time): HostView => {
   const { own, heard } = splitFacts(facts)
@@ -46,8 +45,8 @@ const patchInto = (
 }
 
 /**
- * Applies patches in order; whole facts are replaced and seen at `now`. Hosts that the view lacks are left
- * out; the table is copied once.
+ * Applies patches to a view in order, replacing each fact entirely and marking it as seen at `now`. Unknown
+ * hosts are ignored, and the host table is copied only once.
  */
 export const applyPatches = (view: View, patches: readonly ViewPatch[], now: Time): View => {
   const hosts: Hosts = { ...view.hosts }
@@ -56,14 +55,13 @@ export const applyPatches = (view: View, patches: readonly ViewPatch[], now: Tim
   return next
 }
 
-/** Applies one patch. */
 export const applyPatch = (view: View, patch: ViewPatch, now: Time): View => applyPatches(view, [patch], now)
 
-/** What a step's own definition predicts of it. */
+/** Returns the effect that a step's definition predicts for an action. */
 export const effectOf = (view: View, action: Action): ViewPatch =>
   isStepKind(action.kind) ? stepOf(action.kind).effect(view, action.host, action.params) : {}
 
-/** The world after all of the actions; each effect sees those before it. */
+/** Returns the predicted view after all the actions. Each effect sees the earlier ones. */
 export const applyEffects = (view: View, actions: readonly Action[], now: Time): View => {
   const hosts: Hosts = { ...view.hosts }
   let next: View = { ...view, hosts }

@@ -5,8 +5,8 @@ import { makeAction } from './action.ts'
 import { hostConfig } from './host-config.ts'
 
 /**
- * What the host promises by it, and why it is sent, given the settings that it brings; `held`: tokens and
- * keys, where others than the cluster has now.
+ * `incarnation` and `seed` go into the host's claim, and `why` builds the reason from the config. `held`
+ * overrides the cluster's current credential generations.
  */
 type About = {
   readonly incarnation: number
@@ -15,7 +15,7 @@ type About = {
   readonly held?: Held | undefined
 }
 
-/** The step that gives a member its settings, tokens and unit, and the promise of an incarnation. */
+/** Builds the action that writes a member's k3s config, tokens, systemd unit and claim. */
 export const configAction = (
   input: PlanInput,
   { id, role }: Pick<Member, 'id' | 'role'>,

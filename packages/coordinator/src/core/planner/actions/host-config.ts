@@ -5,7 +5,7 @@ import { dataOf } from '../servers/datastore.ts'
 import { registrarOf, sharedDoorOf } from '../servers/registrar.ts'
 import { nodeWordsOf } from './node-words.ts'
 
-/** What a new Node registers with; later changes are made by `node.label`. */
+/** The labels and taints that a new Node registers with. Later changes are made by `node.label`. */
 const nodeKeys = (input: PlanInput, id: HostId): K3sConfig => {
   const { labels, taints } = nodeWordsOf(input, id)
   return {
@@ -14,32 +14,35 @@ const nodeKeys = (input: PlanInput, id: HostId): K3sConfig => {
   }
 }
 
-/** The URL that a host joins by; null for a seed beside which nobody votes yet. */
+/** Returns the URL that a host joins through, or null for the first server while no other server votes. */
 export const joinUrl = (input: PlanInput, id: HostId): string | null => {
   const { node, apiEndpoint } = input.settled
   const registrar = registrarOf(input, id)
   return registrar === null ? null : apiUrl(sharedDoorOf(input, id) ?? node[registrar]?.ip ?? apiEndpoint)
 }
 
-/** By which server a host finds its cluster; the seed makes it as long as there is none. */
+/** Sets the server that a host joins through, or `cluster-init` on the first server while there is none. */
 const clusterKey = (input: PlanInput, id: HostId): K3sConfig => {
   const url = joinUrl(input, id)
   return url === null ? { 'cluster-init': true } : { server: url }
 }
 
-/** Whose settings: `asMoved`, as they are once its data have gone from SQLite to etcd. */
+/**
+ * The host to build a config for. `afterMigration` selects the config it has after its data moved from SQLite
+ * to etcd.
+ */
 type Of = { readonly id: HostId; readonly asMoved: boolean }
 
 /**
- * The seed alone makes an etcd cluster, every other server joins it; k3s's own snapshots are off, and all
- * members have one timing. Once another server votes the seed is like any other: k3s ignores how it began
- * while it has data, and joins where that was lost.
+ * Only the first server initializes etcd; the others join it. k3s's own snapshots are disabled, and all
+ * members share one timing. Once another server votes, the first server gets a join URL too: k3s ignores it
+ * while it has data, and rejoins if the data is lost.
  */
 const etcdKeys = (input: PlanInput, { id, asMoved }: Of): K3sConfig => {
   const { etcd, seed } = input.settled
   if (etcd === undefined) return {}
-  // A boot with these would have k3s move its data without a copy: they are written by the step that moves
-  // it.
+  // With these keys, a reboot would make k3s migrate to etcd without a backup. The migration step writes them
+  // instead.
   if (id === seed && !asMoved && dataOf(input.view, seed) === 'sqlite') return {}
   return {
     ...clusterKey(input, id),
@@ -48,7 +51,7 @@ const etcdKeys = (input: PlanInput, { id, asMoved }: Of): K3sConfig => {
   }
 }
 
-/** The names and addresses of which the certificate of a server's API speaks. */
+/** The subject alternative names of a server's API certificate. */
 const sansOf = ({ spec, settled }: PlanInput, id: HostId, ip: string): string[] => {
   const { apiEndpoint = ip, vip, tlsSans } = spec
   const outer = settled.external?.[id]?.ip
@@ -82,7 +85,7 @@ const agentKeys = (input: PlanInput, id: HostId): K3sConfig => ({
   'token-file': K3S.agentToken,
 })
 
-/** kube-proxy looks so often whether its rules were flushed; every 30 s unless it is told. */
+/** Sets how often kube-proxy checks whether its rules were flushed. The default is 30 s. */
 const SYNC = 'iptables-sync-period='
 
 const proxyKeys = ({ settled }: PlanInput, id: HostId, options: K3sConfig): K3sConfig => {
@@ -92,14 +95,14 @@ const proxyKeys = ({ settled }: PlanInput, id: HostId, options: K3sConfig): K3sC
     : {}
 }
 
-/** The settings of the seed once its data have gone from SQLite to etcd. */
+/** Returns the first server's config for after its data has moved from SQLite to etcd. */
 export const movedConfig = (input: PlanInput): K3sConfig =>
   configOf(input, { id: input.settled.seed, asMoved: true })
 
 /**
- * Exactly what Drover's drop-in of one host says: node name, addresses, tokens by file name, ranges, labels,
- * taints and the spec's options for the role; where the datastore is etcd also how its member comes to be,
- * but not while the seed's data are still to be moved there.
+ * Returns the exact content of Drover's k3s drop-in for a host: node name, addresses, token files, CIDRs,
+ * labels, taints and the spec's options for its role. It includes the etcd settings, except while the first
+ * server's data is still in SQLite.
  */
 export const hostConfig = (input: PlanInput, id: HostId): K3sConfig => configOf(input, { id, asMoved: false })
 

@@ -4,7 +4,7 @@ import { forceOf } from './force-of.ts'
 import type { Member } from '../servers/members.ts'
 import { movedFrom } from '../servers/moved.ts'
 
-/** Who leaves, and the server that acts for the cluster. */
+/** A member that is being removed, and the server (`by`) that runs the cluster-side steps. */
 export type Leave = { readonly input: PlanInput; readonly leaver: Member; readonly by: Member }
 
 const about = ({ input, leaver }: Leave) => ({
@@ -14,17 +14,17 @@ const about = ({ input, leaver }: Leave) => ({
   node: NameSchema.parse(leaver.name),
 })
 
-/** What is done elsewhere changes the host that leaves. */
+/** The step runs on another server, but counts as a change to the leaving host. */
 const of = (action: Action, { id }: Member): Action => ({ ...action, change: id })
 
-/** Evicts the pods of a host that leaves, or deletes them where a person has said so. */
+/** Builds the action that evicts a leaving host's pods, or deletes them if the operator forced the drain. */
 export const drainAction = (leave: Leave): Action => {
   const { input, leaver, by } = leave
   const params = { ...about(leave), ...forceOf(input, leaver) }
   return of(makeAction(['node.drain', by.id], params, say('why.drain', { host: leaver.name })), leaver)
 }
 
-/** Takes k3s off a host that leaves. */
+/** Builds the action that uninstalls k3s from a leaving host. */
 export const uninstallAction = ({ input, leaver }: Pick<Leave, 'input' | 'leaver'>): Action =>
   makeAction(
     ['k3s.uninstall', leaver.id],
@@ -32,7 +32,7 @@ export const uninstallAction = ({ input, leaver }: Pick<Leave, 'input' | 'leaver
     say('why.leave', { host: leaver.name }),
   )
 
-/** Deletes the Node of a host that has left. */
+/** Builds the action that deletes a removed host's Node. */
 export const deleteNodeAction = (leave: Leave): Action =>
   of(
     makeAction(
@@ -43,7 +43,10 @@ export const deleteNodeAction = (leave: Leave): Action =>
     leave.leaver,
   )
 
-/** Takes the etcd member of a server out; `only: learner` leaves one that votes alone. */
+/**
+ * Builds the action that removes a server's etcd member. With `only: learner`, a voting member is left in
+ * place.
+ */
 export const removeMemberAction = (leave: Leave, only: 'learner' | 'any', why: Action['why']): Action => {
   const ip = movedFrom(leave.input, leave.leaver) ?? leave.input.settled.node[leave.leaver.id]?.ip ?? ''
   return of(makeAction(['etcd.remove', leave.by.id], { ...about(leave), ip, only }, why), leave.leaver)

@@ -2,7 +2,7 @@ import type { ClusterSpec, HostId, PlanInput, Role } from '@drover/protocol'
 
 type Part = Pick<ClusterSpec['servers'], 'labels' | 'taints'>
 
-/** What the spec says for all hosts of the role, and for one of this name. */
+/** Returns the spec's labels and taints for the role, then those for the named host. */
 const partsOf = (spec: ClusterSpec, role: Role, name: string): readonly Part[] => [
   (role === 'server' ? spec.servers : spec.agents) ?? {},
   (spec.nodes !== undefined && Object.hasOwn(spec.nodes, name) ? spec.nodes[name] : undefined) ?? {},
@@ -11,11 +11,11 @@ const partsOf = (spec: ClusterSpec, role: Role, name: string): readonly Part[] =
 const labelsOf = (parts: readonly Part[]): Readonly<Record<string, string>> =>
   Object.assign({}, ...parts.map(({ labels }) => labels)) as Record<string, string>
 
-/** True for a host whose label `gpu` comes from its hardware. */
+/** True if the host's `gpu` label is derived from its hardware. */
 export const asksForGpu = (spec: ClusterSpec, role: Role, name: string): boolean =>
   labelsOf(partsOf(spec, role, name))['gpu'] === 'auto'
 
-/** Labels and taints that the Node of a host is to have by the spec, as k3s and kubectl write them. */
+/** Returns the labels and taints that the spec gives a host's Node, in k3s and kubectl syntax. */
 export const nodeWordsOf = (
   { spec, settled, view }: Pick<PlanInput, 'spec' | 'settled' | 'view'>,
   id: HostId,
@@ -25,7 +25,7 @@ export const nodeWordsOf = (
     const meant = key === 'gpu' && value === 'auto' ? settled.gpus?.[id] : value
     return meant === undefined ? [] : [`${key}=${meant}`]
   })
-  // A Node has one taint of each key and effect: what is said for the host itself holds.
+  // A Node has one taint per key and effect, so the host's own taint overrides its role's.
   const taints = new Map(
     parts.flatMap((part) => (part.taints ?? []).map((taint) => [`${taint.key}:${taint.effect}`, taint])),
   )

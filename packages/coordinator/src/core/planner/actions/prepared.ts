@@ -22,11 +22,11 @@ import { isLeaving, type Member } from '../servers/members.ts'
 import { registrarOf, sharedDoorOf } from '../servers/registrar.ts'
 import { vipHolders } from './wanted-vip.ts'
 
-/** The hashes that a host's architecture installs; undefined where none are known. */
+/** Returns the binary and image hashes for a host's architecture, or undefined if none are known. */
 export const artifactsOf = (input: PlanInput, member: Member): Artifacts | undefined =>
   input.settled.artifacts[member.arch]
 
-/** True where the settled binary and images are on the host. */
+/** True if the host has the binary and images of the resolved config. */
 export const hasBinary = (input: PlanInput, member: Member): boolean => {
   const wanted = artifactsOf(input, member)
   const { binary, images } = member.own
@@ -38,8 +38,8 @@ export const hasBinary = (input: PlanInput, member: Member): boolean => {
 }
 
 /**
- * True where the host's claim names this cluster, this incarnation and, on a server, the settled seed: an
- * agent makes no cluster, whoever may.
+ * True if the host's claim names this cluster and incarnation and, on a server, the resolved first server.
+ * Agents never initialize a cluster, so the first server doesn't matter for them.
  */
 export const hasClaim = (input: PlanInput, { role, own: { claim } }: Member): boolean =>
   claim !== null &&
@@ -47,7 +47,7 @@ export const hasClaim = (input: PlanInput, { role, own: { claim } }: Member): bo
   claim.incarnation === input.settled.incarnation &&
   (role === 'agent' || claim.seed === input.settled.seed)
 
-/** True where settings, tokens, keys and claim on the host are those that the cluster gives it. */
+/** True if the host's config, tokens, keys and claim all match what the cluster should give it. */
 export const hasConfig = (input: PlanInput, member: Member): boolean =>
   member.own.config !== null &&
   hasClaim(input, member) &&
@@ -55,15 +55,15 @@ export const hasConfig = (input: PlanInput, member: Member): boolean =>
   member.own.config.text === renderConfig(hostConfig(input, member.id))
 
 /**
- * False where k3s has joined and would send its token, at its next start, to a server with any CA: the start
- * that has it join sees to that, but there are hosts from before, and CAs that are replaced.
+ * False if k3s has joined but would send its token to a server with any CA at its next start. Joining pins
+ * the token, but older hosts and CA rotations leave it unpinned.
  */
 export const isPinned = (input: PlanInput, { id, own: { k3s }, heard: { pinned } }: Member): boolean =>
   pinned !== false || k3s?.wasActive !== true || joinUrl(input, id) === null
 
 /**
- * The servers whose firewall a member has to pass before it starts: an agent joins by one, an etcd member
- * speaks to all others.
+ * The servers whose firewalls must allow a member before it starts. An agent contacts one server, and an etcd
+ * member contacts all the others.
  */
 const doorsOf = (input: PlanInput, { id, role }: Member): readonly HostId[] => {
   if (role === 'agent') {
@@ -75,10 +75,7 @@ const doorsOf = (input: PlanInput, { id, role }: Member): readonly HostId[] => {
     .filter((server) => server !== id && !isLeaving(input, server))
 }
 
-/**
- * True where those servers let a member in: their firewall, if they have one, knows the addresses of all
- * members.
- */
+/** True if each server that the member contacts has no firewall, or one that lists all members' addresses. */
 const isLetIn = (input: PlanInput, member: Member): boolean =>
   doorsOf(input, member).every((door) => {
     const wanted = desiredFirewall(input, door)
@@ -86,33 +83,30 @@ const isLetIn = (input: PlanInput, member: Member): boolean =>
   })
 
 /**
- * The kernel values that a role's kubelet insists on; none where the spec does not turn
- * protect-kernel-defaults on for it.
+ * Returns the sysctls that the kubelet requires. Empty unless the spec enables protect-kernel-defaults for
+ * the role.
  */
 export const wantedSysctls = (input: PlanInput, { role }: Pick<Member, 'role'>): SysctlValues =>
   optionsFor(input.spec, role)['protect-kernel-defaults'] === true ? KUBELET_SYSCTLS : {}
 
-/** True where the kernel has the values that the host's kubelet insists on, and will have them after a boot. */
+/** True if the sysctls that the kubelet requires are set now and will persist across a reboot. */
 export const hasSysctls = (input: PlanInput, member: Member): boolean => {
   const wanted = wantedSysctls(input, member)
   const { now, kept } = member.own.sysctls
   return sysctlsUnlike(wanted, now).length === 0 && sysctlsUnlike(wanted, kept).length === 0
 }
 
-/**
- * True where the host has an IPv4 default route, its own or the one that Drover makes, or its cluster has no
- * IPv4 services.
- */
+/** True if the host has an IPv4 default route (its own or Drover's), or the cluster has no IPv4 services. */
 export const hasRoute = (input: PlanInput, { own }: Member): boolean =>
   own.route !== 'none' || parseCidr(input.spec.network.services)?.family !== 4
 
-/** True where a server has the files that k3s is to find at its very first start. */
+/** True if a server has the manifests that k3s needs at its very first start. */
 const hasEarlyManifests = (input: PlanInput, { role, own: { k3s, manifests } }: Member): boolean =>
   role === 'agent' ||
   k3s?.wasActive === true ||
   wantedManifests(input).every(({ name, sha256, isEarly }) => !isEarly || manifests[name]?.sha256 === sha256)
 
-/** What a host needs before it may be started, and the words for its absence. */
+/** The prerequisites for starting k3s on a host, each with the message for when it is missing. */
 const NEEDS: readonly (readonly [SaidCode, (input: PlanInput, member: Member) => boolean])[] = [
   ['missing.binary', hasBinary],
   ['missing.sysctls', hasSysctls],
@@ -123,12 +117,12 @@ const NEEDS: readonly (readonly [SaidCode, (input: PlanInput, member: Member) =>
   ['missing.admission', isLetIn],
 ]
 
-/** What a host still lacks before it may be started, for people; null where it lacks nothing. */
+/** Returns a readable list of what a host still needs before k3s can start, or null if it is ready. */
 export const lacks = (input: PlanInput, member: Member): string | null => {
   const missing = NEEDS.filter(([, isThere]) => !isThere(input, member))
   return missing.length === 0 ? null : missing.map(([code]) => render(say(code))).join(', ')
 }
 
-/** True while the unit runs and was started with what is on the disk now. */
+/** True if the k3s unit is running and was started with the files now on disk. */
 export const isRunning = ({ own: { k3s } }: Member): boolean =>
   k3s !== null && k3s.current && (k3s.state === 'active' || k3s.state === 'starting')

@@ -3,8 +3,8 @@ import { makeAction } from './action.ts'
 import type { Member } from '../servers/members.ts'
 
 /**
- * Gives the etcd member of a joining server its vote, from one that votes; one change with the joiner's
- * start.
+ * Builds the action in which a voting server promotes a joining server's etcd learner. It counts as the same
+ * change as the joiner's start.
  */
 export const promoteAction = (input: PlanInput, promoter: Member, joiner: Member): Action => {
   const { spec, settled } = input

@@ -4,19 +4,18 @@ import { type Member, stayersOf } from '../servers/members.ts'
 import { hasConfig } from './prepared.ts'
 import { isBehindServers, needsRestart } from './start-action.ts'
 
-/** True where k3s on the agent is about to be newer than k3s on the server. */
+/** True if the agent is about to run a newer k3s version than the server. */
 const isOlder = (server: Member, agent: Member): boolean => {
   const [runs, next] = [server.own.k3s?.runs, agent.own.binary?.version]
   return runs !== undefined && next !== undefined && compareVersions(next, runs) > 0
 }
 
-/** True for a server that has yet to run with the settings that agents take over from it. */
+/** True if a server isn't yet running with the settings that agents inherit from it. */
 const isLagging = (input: PlanInput, server: Member): boolean =>
   input.settled.shared !== undefined && (!hasConfig(input, server) || needsRestart(input, server))
 
 /**
- * A server that still has to get new certificates before an agent does, also while its k3s comes up by
- * itself.
+ * Returns a server that must renew its certificates before the agent does, even if its k3s is still starting.
  */
 const renewsBefore = (input: PlanInput, agent: Member): Member | undefined =>
   certificates.isBehind(input, agent)
@@ -24,8 +23,8 @@ const renewsBefore = (input: PlanInput, agent: Member): Member | undefined =>
     : undefined
 
 /**
- * The server that has to restart before an agent starts: no kubelet may be newer than its API servers, and
- * what agents take over from servers has to be in force there.
+ * Returns the server that must restart before an agent starts. A kubelet may not be newer than its API
+ * servers, and settings that agents inherit must be active on the servers first.
  */
 export const serverBefore = (input: PlanInput, agent: Member): Member | undefined =>
   renewsBefore(input, agent) ?? changesBefore(input, agent)

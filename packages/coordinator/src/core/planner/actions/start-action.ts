@@ -18,7 +18,7 @@ const whyStart = (input: PlanInput, { id, role, name, own }: Member): Said => {
   return say(own.k3s?.wasActive === true ? 'why.start.stopped' : 'why.start.first', { host: name })
 }
 
-/** True for an agent that was started before the settings changed that it takes over from its servers. */
+/** True if an agent was started before a change to the settings that it inherits from the servers. */
 export const isBehindServers = ({ settled }: PlanInput, { role, own: { k3s } }: Member): boolean =>
   role === 'agent' && k3s?.shared !== undefined && k3s.shared < (settled.shared ?? 0)
 
@@ -38,7 +38,10 @@ const whyRestart = (input: PlanInput, member: Member): WhyRestart | WhyRenew => 
   return isAlone(input) ? 'why.restart.server' : 'why.restart.member'
 }
 
-/** Starts (or restarts) k3s on a host; the params are the same each time, so that a retry is the same action. */
+/**
+ * Builds the action that starts or restarts k3s on a host. The params are the same each time, so a retry is
+ * the same action.
+ */
 export const startAction = (input: PlanInput, member: Member, restart: boolean): Action => {
   const { incarnation, seed } = input.settled
   const initialises = member.role === 'server' && member.id === seed
@@ -58,9 +61,8 @@ export const startAction = (input: PlanInput, member: Member, restart: boolean):
 }
 
 /**
- * True where k3s has run on the host in this incarnation and now runs, or would run, with older settings than
- * are on the disk, or with older certificates than the cluster is to have. While it starts nobody restarts
- * it; of an agent that was starting when it fell silent nobody knows more than that it has its turn to come.
+ * True if k3s has run in this incarnation and its settings or certificates are outdated. A k3s that is
+ * starting isn't restarted, but an agent that went offline while starting still counts as due.
  */
 export const needsRestart = (input: PlanInput, member: Member): boolean => {
   const { k3s } = member.own

@@ -3,7 +3,7 @@ import { makeAction } from './action.ts'
 import { isOnEtcd } from '../servers/datastore.ts'
 import { type Member, membersOf } from '../servers/members.ts'
 
-/** What a snapshot is taken for: its name, why, and the request of a person where one asked. */
+/** A snapshot's name and reason, and the user's request if there is one. */
 export type Taking = { readonly name: string; readonly why: Said; readonly request?: RequestId }
 
 /**
@@ -17,7 +17,7 @@ export const takerOf = (input: PlanInput, name: string): Member | undefined => {
   return membersOf(input, 'server').find(({ id, online }) => hosts.includes(id) && online.value)
 }
 
-/** Takes a snapshot of the cluster's datastore on a server. */
+/** Builds the action that takes a snapshot of the datastore on a server. */
 export const takeAction = (input: PlanInput, server: Member, { name, why, request }: Taking): Action => {
   const params = {
     name,

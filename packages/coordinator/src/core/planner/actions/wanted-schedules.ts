@@ -1,20 +1,17 @@
 import { type ClusterSpec, datastoreOf, type Schedule } from '@drover/protocol'
 
-/**
- * Longest delay of a snapshot, so that the clusters of one site do not all write at the same minute; below it
- * for what comes often.
- */
+/** The maximum random delay of a snapshot, so that a site's clusters don't all write in the same minute. */
 const JITTER_S = 300
 
 /**
- * Each server of a cluster on etcd takes its own, later by its place, so that they never all do at once: by
- * ten minutes, six places to the hour; by twenty seconds where the times come more often than hourly.
+ * Staggers the snapshots of etcd servers by their index: in six slots ten minutes apart, or twenty seconds
+ * apart for schedules more frequent than hourly.
  */
 const offsetS = (isHourly: boolean, place: number): number =>
   isHourly ? (place % 6) * 600 : (place % 3) * 20
 
 /**
- * The schedules that the server of a place (from 0) keeps; none where the spec says that there are no
+ * Returns the snapshot schedules for the server with this zero-based index. Empty if the spec disables
  * snapshots.
  */
 export const wantedSchedules = (
@@ -24,7 +21,7 @@ export const wantedSchedules = (
   const { snapshots } = spec
   if (snapshots === false) return []
   const { schedule: cron, timeZone, keep } = snapshots
-  // What comes in every minute or every few minutes of an hour is not put off beyond its next time.
+  // A schedule that fires several times an hour must not be delayed past its next run.
   const isHourly = /^\d+ /.test(cron)
   const datastore = datastoreOf(spec)
   const later = datastore === 'etcd' ? offsetS(isHourly, place) : 0

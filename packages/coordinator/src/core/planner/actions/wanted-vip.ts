@@ -6,7 +6,7 @@ const serversBeside = (input: PlanInput, id: HostId): readonly string[] =>
     .filter((other) => other !== id && input.settled.roles[other] === 'server' && !isLeaving(input, other))
     .flatMap((other) => input.settled.node[other]?.ip ?? [])
 
-/** What a member has to know of the shared address to keep it by keepalived; null: it has no part in it. */
+/** Returns a member's keepalived settings for the virtual IP, or null if it doesn't run keepalived. */
 export const wantedVip = (input: PlanInput, { id, role }: Pick<Member, 'id' | 'role'>): VipPart | null => {
   const { vip } = input.spec
   const place = input.settled.node[id]
@@ -20,10 +20,10 @@ export const wantedVip = (input: PlanInput, { id, role }: Pick<Member, 'id' | 'r
       }
 }
 
-/** The servers that have the shared address: a silent one may have died with it. */
+/** Returns the online servers that hold the virtual IP. An unreachable holder may be dead. */
 export const vipHolders = (input: PlanInput): readonly Member[] =>
   membersOf(input, 'server').filter(({ own, online }) => own.vip.holds && online.value)
 
-/** True where a server has the shared address, or there is none to have; a forecast takes that for granted. */
+/** True if a server holds the virtual IP or the cluster has none. Predicted rounds assume that it is held. */
 export const isVipHeld = (input: PlanInput): boolean =>
   input.spec.vip === undefined || input.isPredicted === true || vipHolders(input).length > 0

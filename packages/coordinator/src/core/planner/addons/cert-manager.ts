@@ -17,8 +17,8 @@ const issuer = (name: string, server: string, email: string): object => ({
 })
 
 /**
- * Certificates. Of the two issuers the one for trials comes first: the real one gives a name only a few
- * certificates a week.
+ * Renders cert-manager. The staging issuer comes first, because the production issuer allows only a few
+ * certificates per name and week.
  */
 export const renderCertManager: Render = (addon) => [
   chartPart(addon, CHARTS['cert-manager']),

@@ -15,7 +15,7 @@ import type { Part } from './part.ts'
 const isValues = (value: Json | undefined): value is Values =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
 
-/** What the spec says goes over what Drover says, section by section. */
+/** Deep-merges the spec's chart values over Drover's defaults. */
 const merged = (own: Values, asked: Values): Values => {
   const entries = Object.entries(asked).map(([key, value]) => {
     const before = own[key]
@@ -36,11 +36,13 @@ const sourceOf = (addon: AddonSpec, { repo, chart, version: usual }: Chart): Val
   return addon.chart.startsWith('oci:') ? { chart: addon.chart, version } : { chart: addon.chart }
 }
 
-/** Objects as the text of a file. */
+/** Serializes objects as a multi-document YAML file. */
 export const textOf = (...objects: readonly object[]): string =>
   objects.map((object) => stringify(object, { lineWidth: 0 })).join('---\n')
 
-/** The YAML of each HelmChart, by the JSON of what it is made from: writing thousands of values is slow. */
+/**
+ * Caches each HelmChart's YAML by the JSON of its inputs, because serializing thousands of values is slow.
+ */
 export const chartBodies: TextCache<string> = createTextCache(2_097_152)
 
 const helmChart = (name: string, spec: Values, values: Values): string =>
@@ -54,8 +56,9 @@ const helmChart = (name: string, spec: Values, values: Values): string =>
   )
 
 /**
- * A chart that k3s installs. By default k3s uninstalls one whose upgrade fails, with all its data, and tries
- * a thousand times: here it stops after five tries, and leaves things as they are.
+ * Builds the HelmChart file for k3s to install. By default k3s uninstalls a chart whose upgrade fails, with
+ * all its data, and retries a thousand times. This one stops after five tries and leaves the release in
+ * place.
  */
 export const chartPart = (addon: AddonSpec, about: Chart, values: Values = {}): Part => ({
   name: addon.name,
@@ -74,7 +77,9 @@ export const chartPart = (addon: AddonSpec, about: Chart, values: Values = {}): 
   watch: { charts: [`kube-system/${addonName(addon.name)}`], pods: [`${about.space}/`] },
 })
 
-/** Objects that the chart of an add-on has to be there for: they come when its pods are ready. */
+/**
+ * Builds a file of objects that depend on an add-on's chart. It is applied once the chart's pods are ready.
+ */
 export const usersPart = (addon: AddonSpec, what: string, ...objects: readonly object[]): Part => ({
   name: `${addon.name}-${what}`,
   body: textOf(...objects),

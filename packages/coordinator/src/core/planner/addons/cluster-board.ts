@@ -2,11 +2,11 @@ const SERVERS = 'max by (node) (kube_node_role{role="control-plane"})'
 const READY = 'max by (node) (kube_node_status_condition{condition="Ready",status="true"})'
 const SERVERS_READY = `${READY} and ${SERVERS}`
 const MAY_FAIL = `sum(${SERVERS_READY}) - floor(count(${SERVERS}) / 2) - 1`
-/** k3s tells its own figures together with those of the kubelet. */
+/** k3s exposes its own metrics on the kubelet's endpoint. */
 const DAYS_LEFT = 'min by (node) (k3s_certificate_expiration_seconds{job="kubelet"}) / 86400'
 const VERSIONS = 'count by (kubelet_version) (kube_node_info)'
 
-/** Each with what is so, and the command that leads on. */
+/** Each alert has a summary and the Drover command to run next. */
 const ALERTS = [
   {
     alert: 'DroverServerDown',
@@ -42,7 +42,7 @@ const ALERTS = [
   },
 ] as const
 
-/** The alerts of a cluster, as a file of rules for Prometheus has them. */
+/** Returns a cluster's alerts in the format of a Prometheus rule file. */
 export const rulesOf = (cluster: string): object => {
   const rules = ALERTS.map(({ alert, expr, lasts, severity, summary, next }) => ({
     alert,
@@ -56,7 +56,7 @@ export const rulesOf = (cluster: string): object => {
 
 const perSecond = (metric: string): string => `sum by (instance) (rate(${metric}{job="apiserver"}[5m]))`
 
-/** Three in a row; those with a legend show their course. */
+/** Laid out three per row. Panels with a legend are time series. */
 const PANELS = [
   { title: 'Servers that may still fail', expr: MAY_FAIL },
   { title: "Nodes that aren't Ready", expr: `sum(1 - ${READY})` },
@@ -76,7 +76,7 @@ const PANELS = [
   },
 ]
 
-/** The board of a cluster, for Grafana's default data source. */
+/** Returns a cluster's Grafana dashboard, which uses the default data source. */
 export const boardOf = (cluster: string): object => ({
   uid: 'drover-cluster',
   title: `Drover: ${cluster}`,

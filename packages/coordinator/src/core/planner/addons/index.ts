@@ -9,8 +9,8 @@ import type { Approved, Part, Render } from './part.ts'
 import { renderTraefik } from './traefik.ts'
 
 /**
- * Add-ons that Drover knows by name: a new one is a file beside this one, and a line here, in
- * `known-addons.ts` and in the protocol's `charts.ts`.
+ * The built-in add-ons. To add one, create a file in this folder and list it here, in `known-addons.ts` and
+ * in the protocol's `charts.ts`.
  */
 const KNOWN: Readonly<Record<string, Render>> = {
   metallb: renderMetallb,
@@ -20,10 +20,10 @@ const KNOWN: Readonly<Record<string, Render>> = {
   monitoring: renderMonitoring,
 }
 
-/** What other fields of a spec need on the cluster; it comes before all add-ons. */
+/** Manifests that other spec fields need. They are applied before all add-ons. */
 const BEFORE: readonly ((approved: Approved) => readonly Part[])[] = [kubeVip]
 
-/** A file as it is to lie on each server. */
+/** A manifest file as it should be stored on every server. */
 export type Manifest = {
   /** The add-on that it belongs to. */
   readonly addon: string
@@ -52,10 +52,10 @@ const render = (addon: AddonSpec, approved: Approved): readonly Manifest[] =>
 
 type Known = { readonly spec: ClusterSpec; readonly all: readonly Manifest[] }
 
-/** Each round of planning asks for them, and nothing of what they are made from is ever changed. */
+/** Every planning round needs the manifests, and their inputs are immutable, so they are cached. */
 const MADE = new WeakMap<Settled, Known>()
 
-/** The files that the servers of a cluster are to have, in the order in which they are applied. */
+/** Returns the manifest files that a cluster's servers should have, in the order they are applied. */
 export const wantedManifests = ({ spec, settled }: Approved): readonly Manifest[] => {
   const known = MADE.get(settled)
   if (known?.spec === spec) return known.all

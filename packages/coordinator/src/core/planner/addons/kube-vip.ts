@@ -1,20 +1,20 @@
 import { type ClusterSpec, type HostId, type Settled, VIP } from '@drover/protocol'
 import type { Approved, Part } from './part.ts'
 
-/** The NICs by which the servers have their addresses, each name once. */
+/** Returns the distinct interface names that carry the servers' node addresses. */
 export const serverNics = ({ roles, node }: Pick<Settled, 'roles' | 'node'>): readonly string[] => [
   ...new Set(
     (Object.keys(roles) as HostId[]).flatMap((id) => (roles[id] === 'server' ? (node[id]?.iface ?? []) : [])),
   ),
 ]
 
-/** The lease that kube-vip has by itself, and that k3s's own timing of etcd needs. */
+/** kube-vip's default lease timing, which k3s's default etcd timing needs. */
 const SLOWEST = [15, 10, 2] as const
 
 /**
- * How long, in s, the lease lasts, a renewal may take, and until it is tried again. Nothing is written while
- * etcd elects a leader, which takes up to twice its election timeout: a renewal gets that long. A holder that
- * fails at it lets go of the address, and the others take it when the lease is over.
+ * Returns the lease duration, renew deadline and retry period in seconds. etcd accepts no writes during an
+ * election, which takes up to twice its election timeout, so a renewal gets that long. A holder that fails to
+ * renew releases the address, and another takes it when the lease expires.
  */
 const leaseOf = ({ etcd }: Settled): readonly [lasts: number, renews: number, retries: number] => {
   const renews = Math.ceil((2 * (etcd?.electionMs ?? Infinity)) / 1000)
@@ -24,7 +24,7 @@ const leaseOf = ({ etcd }: Settled): readonly [lasts: number, renews: number, re
 const environment = ({ settled }: Approved, address: string): readonly (readonly [string, string])[] => {
   const [lasts, renews, retries] = leaseOf(settled)
   return [
-    // Each pod speaks with the API of its own server: who can't loses the lease, and the address with it.
+    // Each pod uses its own server's API, so a server whose API is down loses the lease and the address.
     ['KUBERNETES_SERVICE_HOST', '127.0.0.1'],
     ['KUBERNETES_SERVICE_PORT', '6443'],
     ['address', address],
@@ -90,11 +90,11 @@ ${environment(approved, address)
   .map(([name, value]) => `            - { name: ${name}, value: ${JSON.stringify(value)} }\n`)
   .join('')}`
 
-/** True where a pod on each server keeps the shared address. */
+/** True if kube-vip manages the cluster's virtual IP. */
 export const isByKubeVip = ({ vip }: Pick<ClusterSpec, 'vip'>): boolean => vip?.by === 'kube-vip'
 
 /**
- * kube-vip for the address that the servers share; it lies there before k3s starts, so that it is up before
+ * Renders the kube-vip manifest. It is written before k3s first starts, so that the virtual IP is up before
  * agents join.
  */
 export const kubeVip = (approved: Approved): readonly Part[] => {

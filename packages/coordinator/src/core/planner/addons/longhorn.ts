@@ -3,10 +3,16 @@ import { disabledIn } from '../../spec/options.ts'
 import { chartPart } from './chart.ts'
 import type { Render } from './part.ts'
 
-/** More copies than hosts that take pods are never made, and more than three are rarely worth their disks. */
+/**
+ * The replica count never exceeds the number of schedulable hosts, and more than three are rarely worth the
+ * disk space.
+ */
 const MOST_COPIES = 3
 
-/** Replicated volumes. Two default classes would fight over claims: k3s's own stays it where it is there. */
+/**
+ * Renders Longhorn. Two default storage classes would conflict, so k3s's local-storage stays the default
+ * unless it is disabled.
+ */
 export const renderLonghorn: Render = (addon, { spec, settled }) => {
   const isKeptOff = (spec.servers.taints ?? []).some(({ effect }) => effect !== 'PreferNoSchedule')
   const hosts = Object.values(settled.roles).filter((role) => role === 'agent' || !isKeptOff)

@@ -4,11 +4,11 @@ import type { Render } from './part.ts'
 
 const SPACE = CHARTS.metallb.space
 
-/** Only on the interfaces that nodes use: by default it answers on all that a host has. */
+/** Limits announcements to the node interfaces. By default MetalLB answers on all of a host's interfaces. */
 const interfacesOf = (nodes: readonly { readonly iface: string }[]): string[] =>
   [...new Set(nodes.map(({ iface }) => iface))].toSorted()
 
-/** Gives Services addresses of the LAN. */
+/** Renders MetalLB, which gives Services addresses on the LAN. */
 export const renderMetallb: Render = (addon, { settled }) => [
   chartPart(addon, CHARTS.metallb),
   ...(addon.pool === undefined

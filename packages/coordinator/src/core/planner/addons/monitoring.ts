@@ -7,10 +7,7 @@ const VOLUME = { spec: { accessModes: ['ReadWriteOnce'], resources: { requests: 
 
 const named = (labels: object): object => ({ name: 'drover', namespace: CHARTS.monitoring.space, labels })
 
-/**
- * Prometheus and Grafana, with alerts and a board for what is special about k3s; each finds its own by a
- * label.
- */
+/** Renders Prometheus and Grafana, with k3s-specific alerts and a dashboard that they discover by label. */
 export const renderMonitoring: Render = (addon, { spec: { cluster } }) => [
   chartPart(addon, CHARTS.monitoring, {
     prometheus: { prometheusSpec: { storageSpec: { volumeClaimTemplate: VOLUME } } },

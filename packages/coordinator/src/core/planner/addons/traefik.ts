@@ -4,16 +4,16 @@ import { openingsOf } from '../firewall/openings.ts'
 import { chartPart } from './chart.ts'
 import type { Render } from './part.ts'
 
-/** True where something gives addresses to Services: k3s's own ServiceLB or MetalLB. */
+/** True if k3s's ServiceLB or MetalLB assigns addresses to Services. */
 const hasAddresses = (spec: ClusterSpec): boolean => {
   const off = disabledIn(spec)
   return !off.includes('servicelb') || (spec.addons ?? []).some(({ name }) => name === 'metallb')
 }
 
-/** By a Service with an address, so that it sees who asks. */
+/** Uses a LoadBalancer Service that preserves client addresses. */
 const BY_SERVICE = { service: { spec: { externalTrafficPolicy: 'Local' } } }
 
-/** On ports 80 and 443 of the hosts themselves; there the old one has to go before the new one comes. */
+/** Uses host ports 80 and 443, so the old pod must stop before the new one starts. */
 const ON_HOSTS: ChartValues = {
   ports: { web: { hostPort: 80 }, websecure: { hostPort: 443 } },
   service: { spec: { type: 'ClusterIP' } },
@@ -25,7 +25,7 @@ const isOpenOn = (spec: ClusterSpec, role: Role): boolean =>
     ({ proto, ports }) => proto === 'tcp' && withoutPorts([80, 443], ports).length < 2,
   )
 
-/** Where the firewall opens its ports on the hosts of one role alone, it runs on those. */
+/** If the firewall opens Traefik's ports for only one role, Traefik runs on the hosts with that role. */
 const placeOf = (spec: ClusterSpec): ChartValues => {
   const isOnServers = isOpenOn(spec, 'server')
   if (isOnServers === isOpenOn(spec, 'agent')) return {}
@@ -39,7 +39,7 @@ const placeOf = (spec: ClusterSpec): ChartValues => {
   }
 }
 
-/** The ingress, on each host that takes workloads and is open for it. */
+/** Renders the Traefik ingress, which runs on every schedulable host where its ports are open. */
 export const renderTraefik: Render = (addon, { spec }) => [
   chartPart(addon, CHARTS.traefik, { ...(hasAddresses(spec) ? BY_SERVICE : ON_HOSTS), ...placeOf(spec) }),
 ]

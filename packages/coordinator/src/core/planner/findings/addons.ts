@@ -4,7 +4,7 @@ import { type Member, stayersOf } from '../servers/members.ts'
 import { finding } from './finding.ts'
 import { findLonghorn } from './longhorn.ts'
 
-/** The network that a member's own address is in; null where it hasn't told. */
+/** Returns the network of a member's node address, or null if the host hasn't reported it. */
 const networkOf = ({ settled }: PlanInput, { id, measured }: Member): string | null => {
   const ip = settled.node[id]?.ip
   const own = measured?.value.addresses.find((address) => address.ip === ip)
@@ -18,7 +18,7 @@ const isWithin = (pool: Pool, network: string): boolean => {
   return pool.first >> free === cidr.base >> free && pool.last >> free === cidr.base >> free
 }
 
-/** Addresses that somebody has already, with whose they are. */
+/** Returns the addresses already in use, each with its owner. */
 const takenIn = (input: PlanInput, members: readonly Member[]): readonly (readonly [string, string])[] => [
   ...members.flatMap(({ id, name }) => {
     const ip = input.settled.node[id]?.ip
@@ -60,8 +60,8 @@ const judgePool = (input: PlanInput, text: string): readonly Finding[] => {
 }
 
 /**
- * Addresses for Services must be free, and in the network of the hosts that are to answer for them; volumes
- * need some services.
+ * Checks that load balancer pools are unused and inside the hosts' network, and that hosts meet Longhorn's
+ * requirements.
  */
 export const findAddons = (input: PlanInput): readonly Finding[] =>
   (input.spec.addons ?? []).flatMap(({ name, pool = [] }) => [

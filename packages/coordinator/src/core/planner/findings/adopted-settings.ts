@@ -10,7 +10,7 @@ type Entry = readonly [level: Finding['level'], said: Said]
 
 const text = (values: readonly string[]): string => (values.length === 0 ? 'not set' : values.join(', '))
 
-/** One entry about these names; none if there are no names. */
+/** Returns one entry that lists these names, or none if there are no names. */
 const about = (names: readonly string[], entry: (list: string) => Entry): readonly Entry[] =>
   names.length === 0 ? [] : [entry(names.join(', '))]
 
@@ -49,7 +49,7 @@ const ofChange = (host: string, { flag, from, to }: Change): Entry => [
   say('finding.adopt.differs', { host, option: flag, from: text(from), to: text(to) }),
 ]
 
-/** Every difference between how k3s runs on a host and how it would start after adoption. */
+/** Reports every difference between how k3s runs on a host and how it would start after adoption. */
 export const findSettingChanges = (
   input: PlanInput,
   member: Member,

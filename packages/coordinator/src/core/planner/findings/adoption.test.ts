@@ -8,7 +8,10 @@ import { describe, expect, it } from 'vitest'
 import { findAdoption } from './adoption.ts'
 
 const [ONE, TWO] = [hostIdOf('one'), hostIdOf('two')]
-/** Both hosts are to be taken over, as they are told here; null: none runs there. */
+/**
+ * Builds an input that adopts two hosts with the given k3s installations. Null means that k3s isn't running
+ * there.
+ */
 const input = (one: ExistingK3s | null, two: ExistingK3s | null, adopts = [ONE, TWO]): PlanInput => {
   const hosts = [
     buildHost({ name: 'one', measured: one === null ? {} : { existing: one } }),

@@ -6,7 +6,7 @@ import { finding } from './finding.ts'
 
 type Found = { readonly id: HostId; readonly name: string; readonly existing: ExistingK3s }
 
-/** Settings by which k3s isn't where, or what, Drover takes it for. */
+/** Flags that change k3s's paths, ports or components in ways that Drover can't manage. */
 const UNFIT: readonly string[] = [
   'apiserver-port',
   'cluster-reset',
@@ -22,7 +22,7 @@ const UNFIT: readonly string[] = [
   'vpn-auth-file',
   'write-kubeconfig',
 ]
-/** They may be given, as long as they say what is so anyway. */
+/** These unsupported flags are accepted when they are set to their default value. */
 const USUAL: Readonly<Record<string, string>> = {
   'apiserver-port': '6443',
   'data-dir': '/var/lib/rancher/k3s',
@@ -31,7 +31,7 @@ const USUAL: Readonly<Record<string, string>> = {
   'write-kubeconfig': '/etc/rancher/k3s/k3s.yaml',
 }
 
-/** What k3s wants to be the same on all servers, or lets no other server join. */
+/** Flags that must be the same on all servers, or k3s refuses to let another server join. */
 const CRITICAL: readonly string[] = [
   'cluster-cidr',
   'cluster-dns',
@@ -64,7 +64,7 @@ const unfitIn = ({ flags }: ExistingK3s): readonly string[] =>
 
 const listed = (words: readonly string[]): string => words.join(', ')
 
-/** What keeps a k3s from being taken over as it is. */
+/** Returns the reasons why a host's k3s can't be adopted as it is. */
 const against = (input: PlanInput, member: Member, existing: ExistingK3s): readonly Said[] => {
   const { name: host, role } = member
   const want = input.spec.k3s.version
@@ -95,13 +95,16 @@ const findHost = (input: PlanInput, member: Member): readonly Finding[] => {
   ]
 }
 
-/** A server on which none runs would make a cluster of its own beside the one that is there. */
+/** A server without a running k3s would create a second cluster next to the adopted one. */
 const findBareServers = (input: PlanInput): readonly Finding[] =>
   membersOf(input, 'server')
     .filter(({ id, own }) => !isAdopted(input, id) && own.claim === null)
     .map(({ id, name: host }) => finding('fatal', say('finding.adopt.none', { host }), [id]))
 
-/** Hosts of two clusters, Nodes of this one that nobody has named, and servers that are unlike each other. */
+/**
+ * Reports hosts from different clusters, Nodes missing from the spec, and servers with mismatched critical
+ * flags.
+ */
 const findWhole = (input: PlanInput, found: readonly Found[]): readonly Finding[] => {
   const [first] = found
   if (first === undefined) return []
@@ -121,7 +124,7 @@ const findWhole = (input: PlanInput, found: readonly Found[]): readonly Finding[
   ]
 }
 
-/** What speaks against taking over the k3s that runs on these hosts, and what stays as it is beside the spec. */
+/** Reports what prevents adopting the k3s on these hosts, and which settings are kept outside the spec. */
 export const findAdoption = (input: PlanInput): readonly Finding[] => {
   const all = toAdopt(input)
   if (all.length === 0) return []

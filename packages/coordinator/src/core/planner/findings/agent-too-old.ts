@@ -10,7 +10,7 @@ import {
 } from '@drover/protocol'
 import { finding } from './finding.ts'
 
-/** The Drover agent of a host must be updated before it can do `what`. */
+/** Builds the finding that a host's Drover agent must be updated before it can do `what`. */
 export const agentTooOld = (host: { readonly id: HostId; readonly name: string }, what: Said): Finding =>
   finding('fatal', say('finding.agent-too-old', { host: host.name, what: render(what) }), [host.id])
 

@@ -13,13 +13,13 @@ import type { Checked } from './checks/check.ts'
 import { JUDGES } from './checks/index.ts'
 import { finding } from './finding.ts'
 
-/** What became of one check: what speaks against the host; null: the host hasn't told. */
+/** The result of one host check. `faults` is null if the host hasn't reported the data. */
 export type CheckResult = {
   readonly code: CheckCode
   readonly faults: readonly Pick<Finding, 'level' | 'said'>[] | null
 }
 
-/** All checks of a host, in the order of the list. */
+/** Runs all checks on a host, in the order they are listed. */
 export const checkHost = (of: Checked): readonly CheckResult[] =>
   (Object.keys(CHECKS) as CheckCode[]).map((code) => ({
     code,
@@ -30,19 +30,22 @@ export const checkHost = (of: Checked): readonly CheckResult[] =>
       })) ?? null,
   }))
 
-/** Once k3s has been started it holds ports and disk itself, and shows by running that it can. */
+/**
+ * True once k3s has started on the host. From then on k3s itself uses the ports and disk, and has proved that
+ * it can run.
+ */
 export const hasStarted = ({ own: { k3s }, measured }: HostView): boolean =>
   k3s !== null &&
   (k3s.wasActive || k3s.state !== 'stopped') &&
   (measured?.value.foreignK3s ?? []).length === 0
 
-/** What is so on most hosts is no news in a plan. */
+/** Conditions that are true on most hosts aren't shown in a plan. */
 const isTold = (code: CheckCode): boolean => {
   const text: CheckText = CHECKS[code]
   return text.isCommon !== true
 }
 
-/** Whether the machine can carry its role; asked only until k3s runs on it. */
+/** Checks that a host meets the requirements of its role. Skipped once k3s runs on it. */
 export const findHostFit = (input: PlanInput, member: Member): readonly Finding[] => {
   const measured = member.measured?.value
   if (measured === undefined || hasStarted(member) || isAdopted(input, member.id)) return []

@@ -3,7 +3,7 @@ import { finding } from './finding.ts'
 import { hostConfig } from '../actions/host-config.ts'
 import { seedOf } from '../servers/members.ts'
 
-/** k3s takes these at the first start only; a change afterwards breaks the cluster or is ignored. */
+/** k3s reads these settings at its first start only. A later change is ignored or breaks the cluster. */
 const FIRST_START_ONLY: Readonly<Record<string, string>> = {
   'cluster-cidr': 'network.pods',
   'service-cidr': 'network.services',
@@ -12,7 +12,7 @@ const FIRST_START_ONLY: Readonly<Record<string, string>> = {
   'secrets-encryption': 'options.secrets-encryption',
 }
 
-/** The values of Drover's drop-in as they are written there; those of a list are joined by commas. */
+/** Reads the values from the text of Drover's drop-in. List items are joined by commas. */
 const settingsOf = (text: string): ReadonlyMap<string, string> =>
   new Map(
     [...text.matchAll(/^([a-z][a-z0-9-]*):(.*(?:\n {2}- .*)*)/gm)].map(([, key, value]) => [
@@ -26,7 +26,10 @@ const settingsOf = (text: string): ReadonlyMap<string, string> =>
 const backendOf = (settings: ReadonlyMap<string, string>): string =>
   settings.get('flannel-backend') ?? 'vxlan'
 
-/** With another backend flannel makes another network: hosts of the old one and the new one don't meet. */
+/**
+ * Changing the flannel backend creates a new network, and hosts on the old one can't reach hosts on the new
+ * one.
+ */
 const findBackend = (
   was: ReadonlyMap<string, string>,
   wanted: ReadonlyMap<string, string>,
@@ -37,7 +40,7 @@ const findBackend = (
     : [finding('note', say('finding.flannel-backend', { was: before, wanted: after }))]
 }
 
-/** Fields of the spec that the running server was started with otherwise and that cannot change any more. */
+/** Reports changes to spec fields that can't change after the first server has started. */
 export const findClusterChanges = (input: PlanInput): readonly Finding[] => {
   const seed = seedOf(input)
   if (seed?.own.k3s?.wasActive !== true || seed.own.config === null) return []

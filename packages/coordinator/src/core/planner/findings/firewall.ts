@@ -6,7 +6,7 @@ import { isConfirmed, wantedOf } from '../firewall/state.ts'
 import { hasWitness } from '../firewall/witnesses.ts'
 import { type Member, membersOf } from '../servers/members.ts'
 
-/** What a ruleset can name. */
+/** The maximum number of interfaces in a ruleset. */
 const MOST_INTERFACES = 16
 
 const unguarded = ({ measured }: Member, guarded: readonly string[]): readonly string[] =>
@@ -16,17 +16,20 @@ const unguarded = ({ measured }: Member, guarded: readonly string[]): readonly s
         (name) => name !== '' && !guarded.includes(name),
       )
 
-/** Rules that are in force already have let in whoever is there. */
+/**
+ * Reports the SSH sessions that new rules would cut off. Rules already in force have allowed the current
+ * sessions.
+ */
 const cutByNewRules = (input: PlanInput, member: Member): Said | null => {
   const wanted = wantedOf(input, member)
   if (wanted === null || isConfirmed(input, member)) return null
-  // servers dial each other's SSH for a moment to measure how far apart they are
+  // Servers briefly connect to each other's SSH port to measure latency, so those sessions are ignored.
   const own = new Set(Object.values(input.settled.node).map(({ ip }) => ip))
   const cut = cutSessions(member, wanted.ruleset).filter((session) => !own.has(session.split(' ')[0] ?? ''))
   return cut.length === 0 ? null : say('finding.cut-off-ssh', { host: member.name, sessions: cut.join(', ') })
 }
 
-/** What keeps the host from having a firewall of ours; none where nothing does. */
+/** Returns the reasons why the host can't have Drover's firewall. */
 const against = (input: PlanInput, member: Member, guarded: readonly string[]): readonly Said[] => {
   const {
     name,
@@ -67,7 +70,7 @@ const judgeHost = (input: PlanInput, member: Member): readonly Finding[] => {
   ]
 }
 
-/** Nobody stands where only people may come from: that SSH stays reachable is then known from paper alone. */
+/** If no prober is in an admin network, SSH reachability is only derived from the rules and never tested. */
 const findPaper = (input: PlanInput): readonly Finding[] => {
   const trying = membersOf(input).filter((member) => !isConfirmed(input, member))
   const isTried = input.settled.firewall === undefined || input.settled.firewall.witnesses.length > 0
@@ -82,7 +85,7 @@ const findPaper = (input: PlanInput): readonly Finding[] => {
       ]
 }
 
-/** The rules are taken back unless the command that approves them stays to dial. */
+/** Notes that the rules are rolled back unless the approving command keeps running to probe the hosts. */
 const findOperator = (input: PlanInput): readonly Finding[] => {
   const address = input.settled.firewall?.operator
   const trying = membersOf(input).filter((member) => !isConfirmed(input, member))
@@ -92,9 +95,9 @@ const findOperator = (input: PlanInput): readonly Finding[] => {
 }
 
 /**
- * What speaks against the spec's firewall: a host that cannot have one or has another, nobody who could try
- * it from outside, interfaces that came after the approval, an SSH session that it would cut off: the host
- * asks for those once more before it tries.
+ * Reports problems with the spec's firewall: an unsupported host, another active firewall, no prober,
+ * interfaces added since the approval, or an SSH session that would be cut off. The host checks its SSH
+ * sessions again before the trial.
  */
 export const findFirewall = (input: PlanInput): readonly Finding[] =>
   input.spec.firewall === undefined

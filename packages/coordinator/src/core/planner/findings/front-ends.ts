@@ -5,7 +5,7 @@ import { finding } from './finding.ts'
 
 const MERGED = { ufw: 'finding.front-end.ufw', firewalld: 'finding.front-end.firewalld' } as const
 
-/** What becomes of a host's ufw or firewalld when Drover's firewall comes, and when it goes. */
+/** Reports what happens to a host's ufw or firewalld when Drover's firewall is added or removed. */
 export const findFrontEnd = ({ spec }: PlanInput, member: Member): readonly Finding[] => {
   const { id, name: host, own } = member
   const { frontEnd, replaced } = own.firewall

@@ -3,7 +3,7 @@ import { isAdopted } from '../servers/adopted.ts'
 import type { Member } from '../servers/members.ts'
 import { finding } from './finding.ts'
 
-/** One message for each thing in the service of k3s that overrides Drover's config file. */
+/** Returns one message for each setting of the k3s service that overrides Drover's config file. */
 export const overrideMessages = (
   host: string,
   overrides: Readonly<Record<string, string>> = {},

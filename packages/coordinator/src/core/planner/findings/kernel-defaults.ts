@@ -3,10 +3,7 @@ import { finding } from './finding.ts'
 import type { Member } from '../servers/members.ts'
 import { wantedSysctls } from '../actions/prepared.ts'
 
-/**
- * Values of the kernel's own that the kubelet checks too, and that Drover does not set (kubelet, container
- * manager).
- */
+/** Kernel defaults that the kubelet's container manager also checks, and that Drover doesn't set. */
 const KERNELS_OWN: Readonly<Record<string, number>> = {
   'kernel.keys.root_maxkeys': 1_000_000,
   'kernel.keys.root_maxbytes': 25_000_000,
@@ -16,13 +13,13 @@ const runsWithThem = ({ own }: Member): boolean =>
   own.k3s?.wasActive === true && own.config?.text.includes('protect-kernel-defaults: true') === true
 
 /**
- * With protect-kernel-defaults: what a file that is read after Drover's sets otherwise. The host would not
- * come up after a boot.
+ * Reports sysctls that a file read after Drover's overrides. With protect-kernel-defaults, the kubelet
+ * wouldn't start after a reboot.
  */
 const overridden = (input: PlanInput, member: Member): readonly Finding[] => {
   const { id, name, own } = member
   const wanted = wantedSysctls(input, member)
-  // What runs is not held up by it: it goes wrong at the next boot, and people have until then.
+  // This doesn't block a running host, because it only fails at the next boot and can be fixed before then.
   const level = runsWithThem(member) ? 'note' : 'fatal'
   return SYSCTL_NAMES.flatMap((sysctl) => {
     const later = own.sysctls.later[sysctl]
@@ -38,7 +35,10 @@ const overridden = (input: PlanInput, member: Member): readonly Finding[] => {
   })
 }
 
-/** What the kubelet would refuse under protect-kernel-defaults and no step of Drover mends. */
+/**
+ * Reports kernel values that the kubelet would reject under protect-kernel-defaults and that Drover doesn't
+ * fix.
+ */
 export const findKernelDefaults = (input: PlanInput, member: Member): readonly Finding[] => {
   const { id, name, measured } = member
   if (Object.keys(wantedSysctls(input, member)).length === 0) return []

@@ -3,7 +3,7 @@ import { finding } from './finding.ts'
 import { membersOf } from '../servers/members.ts'
 import { leftBehind } from '../requests.ts'
 
-/** The hosts that are away and keep what they have when their cluster is deleted. */
+/** Lists the offline hosts that keep their k3s installation when the cluster is deleted. */
 export const findLeftBehind = (
   input: PlanInput,
   deletion: RequestOf<'delete-cluster'>,

@@ -4,7 +4,7 @@ import { finding } from './finding.ts'
 
 type Tools = NonNullable<HostTraits['volumeTools']>
 
-/** Its own images take 3 GiB of it. */
+/** Longhorn's own images use 3 GiB of this. */
 const LEAST_MB = 10_240
 
 const lacking = (host: string, { iscsid, nfs }: Tools): readonly Said[] => {
@@ -17,7 +17,10 @@ const ofDisks = (host: string, { multipathd, freeMb = LEAST_MB }: Tools): readon
   ...(freeMb < LEAST_MB ? [say('finding.longhorn-room', { host, gb: Math.floor(freeMb / 1024) })] : []),
 ]
 
-/** What Longhorn would trip over on a host, and no step sees to; one that hasn't told is taken for able. */
+/**
+ * Reports host problems that would break Longhorn and that no step fixes. A host that hasn't reported its
+ * tools is assumed to be fine.
+ */
 export const findLonghorn = ({ id, name: host, measured, own }: Member): readonly Finding[] => {
   const { traits, modules } = measured?.value ?? {}
   const tools = traits?.volumeTools

@@ -36,7 +36,7 @@ const findSameAddress = (input: PlanInput, members: readonly Member[]): readonly
   return findings
 }
 
-/** The pod range has room for all hosts, and no address is there twice. */
+/** Checks that the pod CIDR is large enough for all hosts, and that no two hosts have the same address. */
 export const findNetworkFit = (input: PlanInput): readonly Finding[] => {
   const members = membersOf(input)
   return [...findRoom(input, members.length), ...findSameAddress(input, members)]

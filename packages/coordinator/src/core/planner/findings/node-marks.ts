@@ -2,7 +2,7 @@ import { type Finding, type PlanInput, say } from '@drover/protocol'
 import { type Member, stayersOf } from '../servers/members.ts'
 import { finding } from './finding.ts'
 
-/** Names in `nodes` that no host of the cluster has. */
+/** Reports names under the spec's `nodes` that match no host in the cluster. */
 export const findNodeMarks = (input: PlanInput): readonly Finding[] => {
   const names = new Set(stayersOf(input).map(({ name }) => name))
   return Object.keys(input.spec.nodes ?? {})
@@ -10,7 +10,7 @@ export const findNodeMarks = (input: PlanInput): readonly Finding[] => {
     .map((name) => finding('note', say('finding.no-such-node', { name }), []))
 }
 
-/** A host of another architecture than the image archives that the spec names; it has to have the internet. */
+/** Reports a host whose architecture has no image archive in the spec. That host needs internet access. */
 export const findImages = ({ spec }: PlanInput, { id, name: host, arch }: Member): readonly Finding[] => {
   const { images = {}, origin } = spec.k3s
   const others = (['amd64', 'arm64'] as const).filter((one) => (images[one] ?? []).length > 0)

@@ -17,8 +17,8 @@ const overridden = ({ id, name, own: { config } }: Member): readonly Finding[] =
   )
 
 /**
- * Whom the host belongs to: another cluster, somebody who has not let it in; and keys that a later drop-in
- * takes over.
+ * Reports a host that belongs to another cluster or isn't active, and config keys that a later drop-in
+ * overrides.
  */
 export const findOwner = (input: PlanInput, member: Member): readonly Finding[] => {
   const { id, name, state } = member

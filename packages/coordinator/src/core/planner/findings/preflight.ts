@@ -19,9 +19,9 @@ import { stayersOf } from '../servers/members.ts'
 import { deletionOf, isSnapshotInPlace, restoreOf } from '../requests.ts'
 
 /**
- * What speaks against the settled cluster before anything is changed: hosts that belong to somebody else,
- * machines that cannot carry k3s, changes that a running cluster cannot take. Of one that is being deleted
- * only the hosts are named that stay as they are.
+ * Checks the resolved cluster before anything changes: hosts owned by another cluster, machines that can't
+ * run k3s, and changes that a running cluster can't take. For a deletion, it only lists the hosts that are
+ * left untouched.
  */
 export const preflight = (input: PlanInput): readonly Finding[] => {
   const deletion = deletionOf(input)

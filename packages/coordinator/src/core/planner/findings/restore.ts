@@ -22,8 +22,8 @@ const argsOf = ({
 })
 
 /**
- * What a restore of a cluster on etcd means for its servers that cannot be reached: whether they could go on
- * by themselves, and what becomes of them.
+ * Reports the unreachable servers in an etcd restore: whether they could keep the old cluster running, and
+ * what will happen to them.
  */
 export const findRestore = (input: PlanInput, request: RequestOf<'restore'>): readonly Finding[] => {
   const waited = absentOlder(input, request)

@@ -43,7 +43,7 @@ describe('a rotation', () => {
     [
       'a server is leaving',
       { ...whole, settled: { ...whole.settled, leaving: [TWO] } },
-      // it is also the server by which the first one would find its cluster again
+      // The leaving server is also the first server's join target, so that server's config changes too.
       ['finding.rotate-changing', 'one, two'],
     ],
     ['a Drover agent is too old', withCapability(whole, FOUR, 1), ['finding.agent-too-old', 'four']],

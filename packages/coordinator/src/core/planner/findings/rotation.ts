@@ -18,19 +18,19 @@ import { finding } from './finding.ts'
 
 type Code = Extract<SaidCode, `finding.rotate-${string}`>
 
-/** A server that doesn't vote now, or can't be asked: it would miss a change that all have to take part in. */
+/** True for a server that is unreachable or not voting. It would miss a change that needs every server. */
 const isAway = (input: PlanInput, server: Member): boolean =>
   !isReachable(input, server) || server.membership === 'stopped' || server.membership === 'silent'
 
-/** One thing at a time: who joins, leaves or has yet to get other settings or another k3s goes first. */
+/** A join, removal, config change or upgrade must finish before a rotation starts. */
 const isUnderWay = (input: PlanInput, member: Member): boolean =>
   isLeaving(input, member.id) ||
   (member.role === 'server' && (member.membership === 'none' || member.membership === 'joining')) ||
   (isReachable(input, member) && (lacks(input, member) !== null || needsRestart(input, member)))
 
 /**
- * What forbids a rotation now; `input`: as things are, before it is settled. Whoever goes away later is
- * waited for. `hostless`: names of the Nodes of servers that belong to no host.
+ * Reports what prevents a rotation from starting. `input` is the state before the rotation is resolved, and
+ * hosts that go offline later are waited for. `hostless` lists the server Nodes that belong to no host.
  */
 export const findRotation = (
   input: PlanInput,

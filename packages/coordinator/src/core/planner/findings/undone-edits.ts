@@ -2,7 +2,7 @@ import { type Finding, type HostId, K3S, type Phase, type PlanInput, say } from 
 import { nameOf } from '../servers/name-of.ts'
 import { finding } from './finding.ts'
 
-/** The servers on which k3s starts in a plan. */
+/** Returns the servers on which a plan starts k3s. */
 const startedIn = (phases: readonly Phase[]): ReadonlySet<HostId> =>
   new Set(
     phases.flatMap(({ lines }) =>
@@ -15,8 +15,8 @@ const startedIn = (phases: readonly Phase[]): ReadonlySet<HostId> =>
   )
 
 /**
- * What people have changed in the manifests that k3s brings lasts until it starts again: said in each plan
- * that restarts it.
+ * k3s overwrites edits to its bundled manifests when it starts, so every plan that restarts it warns about
+ * them.
  */
 export const findUndone = (input: PlanInput, phases: readonly Phase[]): readonly Finding[] =>
   [...startedIn(phases)].flatMap((id) => {

@@ -13,7 +13,7 @@ const clusterOf = (traits: Measured['traits'], upgrade?: object): PlanInput => {
   return { ...input, spec: buildSpec({ k3s, ...(upgrade === undefined ? {} : { upgrade }) }) }
 }
 
-/** What is said beside the way back, which each upgrade has. */
+/** Returns the findings without the rollback note, which every upgrade has. */
 const found = (input: PlanInput): readonly string[] =>
   findUpgrade(input)
     .slice(1)

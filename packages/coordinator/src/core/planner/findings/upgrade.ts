@@ -4,23 +4,26 @@ import { type Member, stayersOf } from '../servers/members.ts'
 import { canGoBack, snapshotBefore } from '../upgrade/way-back.ts'
 import { finding } from './finding.ts'
 
-/** The release that k3s on a host was started with last; undefined where it has never run. */
+/** Returns the k3s version that a host last started with, or undefined if k3s has never run there. */
 export const runningOn = ({ own: { k3s, binary } }: Pick<Member, 'own'>): string | undefined =>
   k3s?.wasActive === true ? (k3s.runs ?? binary?.version) : undefined
 
-/** Two that upgrade the same k3s undo each other's work. */
+/** Two tools that upgrade the same k3s undo each other's work. */
 const findManagers = ({ id, measured }: Member): readonly Finding[] =>
   (measured?.value.traits?.managers ?? []).map((what) =>
     finding('asks', say('finding.other-upgrader', { what }), [id]),
   )
 
-/** Pods fail where containerd's settings name the folder of a k3s that is no longer the one that runs. */
+/** Pods fail if a containerd config template refers to the directory of a k3s version that no longer runs. */
 const findTemplates = ({ id, name, measured }: Member): readonly Finding[] =>
   (measured?.value.traits?.pinnedTemplates ?? []).map((file) =>
     finding('asks', say('finding.pinned-template', { host: name, file }), [id]),
   )
 
-/** What there is to know before the hosts go over to a newer k3s: whether, and how, it can be undone. */
+/**
+ * Reports what the operator should know before a k3s upgrade, including whether and how it can be rolled
+ * back.
+ */
 export const findUpgrade = (input: PlanInput): readonly Finding[] => {
   const want = input.spec.k3s.version
   const all = stayersOf(input)

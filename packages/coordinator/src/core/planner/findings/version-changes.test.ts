@@ -11,7 +11,7 @@ import { findVersionChanges } from './version-changes.ts'
 const ONE = hostIdOf('one')
 const { input: built } = buildInput({ hosts: [buildHost({ name: 'one' })] })
 
-/** What speaks against going from one release to another, on which datastore. */
+/** Returns the findings for changing from one release to another on a datastore. */
 const against = (have: string, want: string, datastore: 'sqlite' | 'etcd' = 'etcd'): readonly string[] => {
   const running = settledInput({ ...built, spec: buildSpec({ datastore, k3s: { version: want } }) })
   const input = withFacts(running, { [ONE]: { binary: { version: have, sha256: 'a'.repeat(64) } } })

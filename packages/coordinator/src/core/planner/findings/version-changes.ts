@@ -7,20 +7,19 @@ import { finding } from './finding.ts'
 import { runningOn } from './upgrade.ts'
 
 /**
- * The first release of each line whose etcd (3.5.26) mends the list of members that it stores. etcd 3.6,
- * which later releases have, believes that list: members that were removed long ago would come back, and the
- * quorum be lost.
+ * The first release of each line whose etcd (3.5.26) repairs its stored member list. Later releases have etcd
+ * 3.6, which trusts that list, so long-removed members would come back and quorum would be lost.
  */
 const MENDS_MEMBERS = ['v1.32.11+k3s3', LAST_OF_ETCD_3_5] as const
 const [OLDEST, LAST] = MENDS_MEMBERS
 
-/** The minor version after that of a release, as a spec may name it: `v1.35` after v1.34.3+k3s1. */
+/** Returns the next minor version as a spec may write it, e.g. `v1.35` for v1.34.3+k3s1. */
 const nextMinor = (version: string): string => {
   const [major, minor] = versionParts(version)
   return `v${String(major)}.${String(minor + 1)}`
 }
 
-/** The release that a server on etcd has to run first; null: none. */
+/** Returns the release that an etcd server must run first, or null if it can upgrade directly. */
 const stopBefore = (have: string, want: string): string | null => {
   const minorOf = (version: string): number => versionParts(version)[1]
   const isMended =
@@ -28,7 +27,7 @@ const stopBefore = (have: string, want: string): string | null => {
   return isMended || compareVersions(want, LAST) <= 0 ? null : LAST
 }
 
-/** Why a host that runs one release can't go to another at once; null: it can. */
+/** Returns why a host can't go directly from one release to another, or null if it can. */
 const against = (have: string, want: string, isMember: boolean): Said | null => {
   if (compareVersions(want, have) < 0)
     return canGoBack({ from: have, to: want }, isMember) ? null : say('finding.downgrade', { want, have })
@@ -38,7 +37,10 @@ const against = (have: string, want: string, isMember: boolean): Said | null => 
   return first === null ? null : say('finding.etcd-first', { want, have, first })
 }
 
-/** A version that the host must not go to from where it is, or that has no known hash for its architecture. */
+/**
+ * Reports a version that the host can't move to from its current one, or that has no known hash for its
+ * architecture.
+ */
 export const findVersionChanges = (
   input: PlanInput,
   { id, name, arch, own, role }: Member,
@@ -48,7 +50,7 @@ export const findVersionChanges = (
     return [finding('fatal', say('finding.no-hash', { version: want, arch }), [id])]
   const have = runningOn({ own })
   if (have === undefined || have === want) return []
-  // With a snapshot of its own time an older k3s has nothing to fear.
+  // A downgrade is allowed during a restore, because the older k3s gets a snapshot from its own time.
   if (restoreOf(input) !== undefined && compareVersions(want, have) < 0) return []
   const said = against(have, want, role === 'server' && isOnEtcd(input))
   if (said !== null) return [finding('fatal', said, [id])]

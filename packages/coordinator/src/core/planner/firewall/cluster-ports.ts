@@ -11,15 +11,15 @@ import { knownAddon } from '../../spec/known-addons.ts'
 import { optionsFor } from '../../spec/options.ts'
 import { overlayOf } from '../../spec/overlay.ts'
 
-/** Ports that are let in, and what for. */
+/** Ports that the firewall allows, with their purpose. */
 export type Opening = Admit & { readonly why: Said }
 
 const KUBELET = 10_250
 const API = 6_443
-/** The peers of k3s's own registry find each other here (k3s docs, embedded registry mirror). */
+/** The peer discovery port of k3s's embedded registry mirror. */
 const REGISTRY = 5_001
 
-/** Ports by which etcd's members reach each other. */
+/** The ports that etcd members use to reach each other. */
 const etcdPorts = (spec: ClusterSpec, role: Role): readonly number[] =>
   role === 'server' && datastoreOf(spec) === 'etcd' ? [ETCD_PORTS.client, ETCD_PORTS.peer] : []
 
@@ -36,9 +36,9 @@ const addonPorts = (spec: ClusterSpec): readonly Opening[] =>
   )
 
 /**
- * What k3s's own table of inbound rules opens between nodes: etcd and the API on servers, the kubelet and the
- * pod network on all, and what add-ons need. With the embedded registry every node reaches 5001 and 6443 of
- * every node.
+ * Returns the ports between nodes from k3s's table of inbound rules: etcd and the API on servers, the kubelet
+ * and pod network everywhere, and add-on ports. With the embedded registry, every node also needs 5001 and
+ * 6443 on every node.
  */
 export const clusterPorts = (spec: ClusterSpec, role: Role): readonly Opening[] => {
   const options = optionsFor(spec, 'server')
@@ -57,10 +57,10 @@ export const clusterPorts = (spec: ClusterSpec, role: Role): readonly Opening[] 
   ]
 }
 
-/** The ports of Services of type NodePort, as the API server is told them. */
+/** Returns the NodePort range that the API server is configured with. */
 export const nodePortRange = (spec: ClusterSpec): string =>
   String(optionsFor(spec, 'server')['service-node-port-range'] ?? '30000-32767')
 
-/** TCP ports of the cluster itself that must stay open on a host of a role. */
+/** Returns the cluster's own TCP ports that must stay open on a host with this role. */
 export const ownTcpPorts = (spec: ClusterSpec, role: Role): readonly number[] =>
   role === 'server' ? [...etcdPorts(spec, role), API, KUBELET] : [KUBELET]

@@ -4,8 +4,8 @@ import type { Member } from '../servers/members.ts'
 const isLoopback = (ip: string): boolean => ip.startsWith('127.') || ip === '::1'
 
 /**
- * The SSH sessions open on a host that its rules would not let in, each as `peer to port`; those of
- * interfaces that no rule looks at are left alone.
+ * Returns the host's open SSH sessions that the ruleset would block, each as `peer to port`. Sessions on
+ * unfiltered interfaces are ignored.
  */
 export const cutSessions = (
   { measured, own }: Pick<Member, 'measured' | 'own'>,

@@ -1,15 +1,15 @@
 import type { Measured } from '@drover/protocol'
 
 /**
- * Bridges and tunnels of clusters, containers and virtual networks: what comes in there came in elsewhere
- * first, or was let in by others.
+ * Bridges and tunnels of clusters, containers and VPNs. Their traffic has already passed another interface or
+ * another access control.
  */
 const INNER =
   /^(?:lo$|cni|flannel|kube-|veth|docker|br-|virbr|cali|lxc|cilium|nodelocaldns|dummy|ifb|drover|tailscale|zt|wg|tun|tap|ppp)/
 
 /**
- * The interfaces of a host by which outsiders reach it: all that have an address, but for loopback and inner
- * ones; sorted.
+ * Returns the sorted interfaces that the firewall filters: all that have an address, except loopback and
+ * virtual ones.
  */
 export const guardedInterfaces = (
   measured: Pick<Measured, 'addresses'>,

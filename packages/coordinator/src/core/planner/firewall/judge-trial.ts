@@ -1,4 +1,4 @@
-/** What one witness found: the ports that it was asked to dial and those of them that it reached. */
+/** One prober's result: the ports it was asked to connect to, and those it reached. */
 export type Testimony<W> = {
   readonly witness: W
   readonly asked: readonly number[]
@@ -6,16 +6,16 @@ export type Testimony<W> = {
 }
 
 /**
- * `witnessed`: every port was reached and nobody was turned away; `doubted`: somebody was; `open`: something
- * is still to be told.
+ * The outcome of a firewall trial. `witnessed`: every port was reached and no prober was blocked. `doubted`:
+ * a prober was blocked. `open`: results are still missing.
  */
 export type Verdict<W> =
   | { readonly kind: 'witnessed' | 'open' }
   | { readonly kind: 'doubted'; readonly witness: W; readonly missed: readonly number[] }
 
 /**
- * Judges rules on trial by what witnesses say. A port that nobody reached is not proved, and a witness that
- * was turned away outweighs all that got through.
+ * Evaluates a firewall trial from its probe results. Every required port must be reached, and one blocked
+ * prober outweighs all that got through.
  */
 export const judgeTrial = <W>(
   required: readonly number[],

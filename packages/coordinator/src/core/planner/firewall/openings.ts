@@ -34,7 +34,10 @@ const nodePorts = (spec: ClusterSpec, { nodePorts: from }: Firewall): readonly O
         why: say('port.node-ports'),
       }))
 
-/** All that the spec lets in on hosts of a role, and what for; without a firewall, what the cluster needs. */
+/**
+ * Returns all ports that the spec opens on hosts with this role, with their purpose. Without a firewall,
+ * returns the ports that the cluster needs.
+ */
 export const openingsOf = (spec: ClusterSpec, role: Role): readonly Opening[] => {
   const { firewall } = spec
   if (firewall === undefined) return clusterPorts(spec, role)
@@ -54,10 +57,7 @@ const coordinatorOpenings = (port: number, host: string): readonly Opening[] =>
     why: say('port.coordinator', { host }),
   }))
 
-/**
- * What is open on one host beside that: the port of a coordinator that runs there, and that of the nodes'
- * VPN.
- */
+/** Returns the extra ports open on one host: those of a coordinator that runs there and of the nodes' VPN. */
 export const hostOpenings = (
   { coordinator, vpnPort }: SettledFirewall['hosts'][HostId],
   host: string,

@@ -3,7 +3,7 @@ import { portSpan } from '@drover/protocol'
 import type { Member } from '../servers/members.ts'
 import type { Desired } from './ruleset.ts'
 
-/** Whom there is somebody of to dial in for: members of the cluster, people's networks. */
+/** Returns the traffic sources for which a prober exists: cluster members and admin networks. */
 const sourcesOf = (input: PlanInput, { id }: Member): ReadonlySet<Source> => {
   const others = Object.keys(input.settled.roles).filter((key) => key !== id)
   const has = {
@@ -19,8 +19,8 @@ const sourcesOf = (input: PlanInput, { id }: Member): ReadonlySet<Source> => {
 }
 
 /**
- * Of the TCP ports that must stay open those that somebody can be asked to dial, each of which has to be
- * reached.
+ * Returns the TCP ports that must stay open and that some prober can test. A firewall trial must reach each
+ * of them.
  */
 export const requiredPorts = (
   input: PlanInput,

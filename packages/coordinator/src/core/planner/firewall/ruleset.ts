@@ -15,14 +15,14 @@ import {
 import { ownTcpPorts } from './cluster-ports.ts'
 import { hostOpenings, openingsOf } from './openings.ts'
 
-/** What the firewall of one host shall be, with both of its identities. */
+/** The firewall that a host should have, with the digests of its rules and of its member list. */
 export type Desired = {
   readonly ruleset: Ruleset
   readonly rules: string
   readonly members: string
-  /** The members as actions name them. */
+  /** The reference to the member list that actions carry. */
   readonly ref: MembersRef
-  /** TCP ports that must stay reachable for somebody: those that a witness dials. */
+  /** The TCP ports that must stay reachable, which probers test. */
   readonly keep: readonly number[]
 }
 
@@ -34,8 +34,8 @@ type Known = {
 }
 
 /**
- * Settled choices are one object for as long as they hold: what follows from them is worked out once, also
- * for a thousand hosts.
+ * A resolved config is one immutable object, so the firewalls derived from it are computed once, even for a
+ * thousand hosts.
  */
 const KNOWN = new WeakMap<Settled, Known>()
 
@@ -46,10 +46,7 @@ const addressesOf = (settled: Settled, only?: Role): string[] =>
 
 const MEMBERS = new WeakMap<Settled, Sources>()
 
-/**
- * The members of a settled cluster, as a list and by its digest: one list for as long as the same choices
- * hold.
- */
+/** Returns a cluster's member addresses and their digest, cached per resolved config. */
 export const settledMembers = (settled: Settled): Sources => {
   const known = MEMBERS.get(settled)
   if (known !== undefined) return known
@@ -95,8 +92,8 @@ const makeDesired = (
 }
 
 /**
- * The firewall that spec, settled choices and membership give a host; null where the spec has none. The same
- * input always gives the same.
+ * Returns the firewall that the spec and resolved config give a host, or null if the spec has none. The
+ * result is deterministic.
  */
 export const desiredFirewall = (input: Pick<PlanInput, 'spec' | 'settled'>, id: HostId): Desired | null => {
   let known = KNOWN.get(input.settled)

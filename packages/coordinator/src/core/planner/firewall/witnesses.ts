@@ -1,12 +1,15 @@
 import type { HostId, PlanInput, Witness } from '@drover/protocol'
 import type { Member } from '../servers/members.ts'
 
-/** How many witnesses are named, and asked at a time. */
+/** How many probers are listed, and asked at a time. */
 export const WITNESSES = 3
 
 const siteOf = ({ view }: PlanInput, id: HostId): string => view.hosts[id]?.labels['site'] ?? ''
 
-/** The members after one, then those before it, so that a thousand hosts do not all ask the same three. */
+/**
+ * Returns the members after this one, then those before it, so that a thousand hosts don't all use the same
+ * three probers.
+ */
 const othersFrom = (input: PlanInput, id: HostId): readonly HostId[] => {
   const ids = Object.keys(input.settled.roles) as HostId[]
   const at = ids.indexOf(id)
@@ -15,7 +18,7 @@ const othersFrom = (input: PlanInput, id: HostId): readonly HostId[] => {
   )
 }
 
-/** True where there is anybody who could bear witness for a member. */
+/** True if anything could probe a member's firewall from outside. */
 export const hasWitness = ({ settled, view }: PlanInput, { id }: Member): boolean => {
   if ((settled.firewall?.witnesses.length ?? 0) > 0) return true
   for (const other in settled.roles)
@@ -24,8 +27,8 @@ export const hasWitness = ({ settled, view }: PlanInput, { id }: Member): boolea
 }
 
 /**
- * Who could bear witness for a host, best first: those who may reach its SSH, then members of other sites,
- * then the others. Whether they are connected is not asked here.
+ * Returns the possible probers for a host, best first: those allowed to reach its SSH, members at other
+ * sites, then the rest. They may be offline.
  */
 export const witnessesFor = (input: PlanInput, { id }: Member): readonly Witness[] => {
   const others = othersFrom(input, id)
@@ -42,7 +45,7 @@ const nameOf = ({ settled, view }: PlanInput, witness: Witness): string => {
     : (view.hosts[witness]?.name ?? witness)
 }
 
-/** The names of the witnesses that would be asked first, for people. */
+/** Returns the display names of the probers that would be asked first. */
 export const witnessNames = (input: PlanInput, member: Member): string => {
   const first = witnessesFor(input, member).slice(0, WITNESSES)
   return first.map((witness) => nameOf(input, witness)).join(', ') || 'nobody'

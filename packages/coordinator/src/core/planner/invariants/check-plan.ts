@@ -9,14 +9,15 @@ import { isReachable } from '../servers/facts.ts'
 import { changedServer, serverBeingChanged } from '../servers/server-being-changed.ts'
 import { nameOf } from '../servers/name-of.ts'
 
-/** At most one change on the servers at a time, counting what is in flight; a deletion takes all of them. */
+/** At most one server changes at a time, counting orders in flight. A cluster deletion is exempt. */
 const findTwoChanges = (input: PlanInput, actions: readonly Action[]): readonly Finding[] => {
   if (deletionOf(input) !== undefined) return []
   const now = serverBeingChanged(input)
   const inFlight = now === null ? [] : [now.server]
   const begun = actions.flatMap((action) => changedServer(input, action) ?? [])
   const [first, second] = new Set([...inFlight, ...begun])
-  // A member whose vote flickers while the next one joins begins nothing: what was sent is not judged again.
+  // Orders already sent aren't checked again, so a member whose vote flickers during the next join causes no
+  // finding.
   if (begun.length === 0 || first === undefined || second === undefined) return []
   return [
     finding('fatal', say('finding.two-changes', { a: nameOf(input, first), b: nameOf(input, second) }), [
@@ -26,7 +27,7 @@ const findTwoChanges = (input: PlanInput, actions: readonly Action[]): readonly 
   ]
 }
 
-/** Nothing is done on a host that is away, that there are two of, or of which too little is known. */
+/** No action may go to a host that is offline, cloned or has stale facts. */
 const findUnreachable = (input: PlanInput, actions: readonly Action[]): readonly Finding[] =>
   actions.flatMap(({ kind, host: id }) => {
     const host = input.view.hosts[id]
@@ -35,7 +36,7 @@ const findUnreachable = (input: PlanInput, actions: readonly Action[]): readonly
       : [finding('fatal', say('finding.not-reachable', { host: nameOf(input, id), kind }), [id])]
   })
 
-/** The starts that would make a cluster: of a server that may, on a host on which none has run. */
+/** Returns the starts that would create a cluster: an initializing server on which k3s has never run. */
 const initialisations = ({ view }: PlanInput, actions: readonly Action[]): readonly Action[] =>
   actions.filter(
     ({ kind, host, params }) =>
@@ -46,8 +47,8 @@ const initialisations = ({ view }: PlanInput, actions: readonly Action[]): reado
   )
 
 /**
- * One initialisation in an incarnation: not on a bare seed while another host shows that the cluster has been
- * up.
+ * An incarnation is initialized only once. A bare first server must not initialize it if another host shows
+ * that the cluster has been up.
  */
 const findSecondInit = (input: PlanInput, actions: readonly Action[]): readonly Finding[] => {
   const { cluster } = input.spec
@@ -69,8 +70,8 @@ const findSecondInit = (input: PlanInput, actions: readonly Action[]): readonly 
 }
 
 /**
- * Nobody makes a cluster while another of its servers has promised to make it, but for a restore, in which
- * that one may be off for good.
+ * No server may initialize the cluster while another one claims to be the first server. A restore is exempt,
+ * because that server may be permanently lost.
  */
 const findTwoSeeds = (input: PlanInput, actions: readonly Action[]): readonly Finding[] => {
   const { cluster } = input.spec
@@ -107,7 +108,10 @@ const findEarlyAgents = (input: PlanInput, actions: readonly Action[]): readonly
   )
 }
 
-/** No server goes while an agent still belongs to it, but for one that is left behind. */
+/**
+ * In a cluster deletion, no server is uninstalled while an agent is still a member, unless the deletion skips
+ * that agent.
+ */
 const findAgentsFirst = (input: PlanInput, actions: readonly Action[]): readonly Finding[] => {
   if (deletionOf(input) === undefined) return []
   const { cluster } = input.spec
@@ -130,13 +134,13 @@ const findAgentsFirst = (input: PlanInput, actions: readonly Action[]): readonly
   )
 }
 
-/** No default route is made where there may be one. */
+/** No default route is added to a host that may already have one. */
 const findSecondRoute = (input: PlanInput, actions: readonly Action[]): readonly Finding[] =>
   actions
     .filter(({ kind, host }) => kind === 'route.keep' && input.view.hosts[host]?.own.route !== 'none')
     .map(({ host }) => finding('fatal', say('finding.has-route', { host: nameOf(input, host) }), [host]))
 
-/** Nothing takes the place of a cluster's data unless a person asked for it, and on the seed alone. */
+/** A cluster's data is replaced only on the operator's request, and only on the first server. */
 const findUnaskedRestore = (input: PlanInput, actions: readonly Action[]): readonly Finding[] => {
   const isAsked = restoreOf(input) !== undefined
   return actions
@@ -147,8 +151,8 @@ const findUnaskedRestore = (input: PlanInput, actions: readonly Action[]): reado
 }
 
 /**
- * The second reader: judges a plan without having made it, and only reports. A `fatal` one blocks the whole
- * plan.
+ * Checks a round's actions against the safety invariants, independently of the rules that produced them. It
+ * only reports findings, and a `fatal` one blocks the whole round.
  */
 export const checkPlan = (input: PlanInput, actions: readonly Action[]): readonly Finding[] => [
   ...findTwoChanges(input, actions),

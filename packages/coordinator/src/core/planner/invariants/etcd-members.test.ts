@@ -128,7 +128,7 @@ describe('the second reader of changes of members', () => {
     expect(found({ ...withFacts(joining, { [TWO]: first }), open }, start(THREE))).toEqual([])
     const learns = withFacts(joining, { [TWO]: { ...first, etcd: 'learner' } })
     expect(found({ ...learns, open }, start(THREE))).toContain(twoChanges)
-    // one that was up before votes until it restarts
+    // A server that was up before keeps voting until it restarts.
     expect(found({ ...joining, open }, start(THREE))).toEqual([twoChanges])
   })
 })

@@ -14,15 +14,14 @@ import { membershipOf } from '../servers/membership.ts'
 import { findOlder } from './older-members.ts'
 import { nameOf } from '../servers/name-of.ts'
 
-/** The servers that have a part in etcd, or are about to. */
+/** Returns the servers that are etcd members or are joining. */
 const membersIn = (input: PlanInput): readonly Member[] =>
   membersOf(input, 'server').filter(({ membership }) => membership !== 'none')
 
 const isVoting = (input: PlanInput, id: HostId): boolean => membershipOf(input, id) === 'voter'
 
 /**
- * The host that an action would make a voting member of: its own start where it never was one, or a
- * promotion.
+ * Returns the host that an action adds to etcd, by its first start or by promotion. Null for other actions.
  */
 const joinerOf = (input: PlanInput, { kind, host, params }: Action): HostId | null => {
   if (kind === 'etcd.promote') return params.member
@@ -30,10 +29,7 @@ const joinerOf = (input: PlanInput, { kind, host, params }: Action): HostId | nu
   return isJoin && input.view.hosts[host]?.own.k3s?.wasActive !== true ? host : null
 }
 
-/**
- * No member is added while another does not vote, while the API is down, or by a host that has no vote to
- * give.
- */
+/** No member is added while another isn't voting or the API is down, and only a voter may promote one. */
 const findEarlyJoins = (input: PlanInput, actions: readonly Action[]): readonly Finding[] =>
   actions.flatMap((action) => {
     const joiner = joinerOf(input, action)
@@ -62,21 +58,18 @@ const stops = ({ kind, params }: Action): boolean =>
   kind === 'k3s.restore' || ((kind === 'k3s.start' || kind === 'k3s.uninstall') && params.role === 'server')
 
 /**
- * Two members cannot lose one and go on, so that a restart takes the API away for a moment: that is asked of
- * all the others.
+ * How many other members must be voting during a restart. Two members can't keep quorum without one, so then
+ * the API is briefly down and only the other member must be voting.
  */
 const needed = (voters: number): number => Math.min(quorumOf(voters), voters - 1)
 
-/** A member that leaves and is taken out already has no vote to lose, whatever its host last said. */
+/** A leaving member that etcd has already removed has no vote to lose, whatever its host last reported. */
 const isOut = (input: PlanInput, { kind, host }: Action): boolean =>
   kind === 'k3s.uninstall' &&
   input.settled.leaving?.includes(host) === true &&
   input.view.hosts[host]?.heard.listed === 'none'
 
-/**
- * Nothing takes the vote of a member that the others need: only a deletion or a restore does, which a person
- * has approved.
- */
+/** No action may stop a member whose vote is needed for quorum, except in an approved deletion or restore. */
 const findLostQuorum = (input: PlanInput, actions: readonly Action[]): readonly Finding[] => {
   if (deletionOf(input) !== undefined || restoreOf(input) !== undefined) return []
   const members = membersIn(input)
@@ -104,7 +97,7 @@ const findLostQuorum = (input: PlanInput, actions: readonly Action[]): readonly 
     )
 }
 
-/** What the second reader has against changes of etcd's members; nothing on SQLite. */
+/** Checks the invariants for etcd membership changes. Returns nothing on SQLite. */
 export const findEtcdMembers = (input: PlanInput, actions: readonly Action[]): readonly Finding[] =>
   datastoreOf(input.spec) === 'etcd'
     ? [...findEarlyJoins(input, actions), ...findLostQuorum(input, actions), ...findOlder(input, actions)]

@@ -2,7 +2,7 @@ import { type Action, type Finding, type HostId, type HostView, type PlanInput, 
 import { finding } from '../findings/finding.ts'
 import { nameOf } from '../servers/name-of.ts'
 
-/** No rules stay that nobody has tried from outside. */
+/** Firewall rules are committed only after a probe from outside has succeeded. */
 const findUnwitnessed = (input: PlanInput, actions: readonly Action[]): readonly Finding[] =>
   actions.flatMap(({ kind, host, params }) => {
     if (kind !== 'firewall.commit') return []
@@ -18,8 +18,8 @@ const mayTry = ({ own: { firewall } }: HostView): boolean =>
   firewall.staged !== null || firewall.unread?.traces === true
 
 /**
- * Servers on which rules are staged, or may be, or are being staged or kept: as seen, as ordered, and as the
- * plan would have it.
+ * Returns the servers that have or may have staged rules, according to their facts, their open orders and
+ * this round's actions.
  */
 const serversOnTrial = (input: PlanInput, actions: readonly Action[]): ReadonlySet<HostId> => {
   const staged = Object.entries(input.view.hosts).flatMap(([id, host]) =>
@@ -31,7 +31,9 @@ const serversOnTrial = (input: PlanInput, actions: readonly Action[]): ReadonlyS
   return new Set([...staged, ...ordered].filter((id) => input.settled.roles[id] === 'server'))
 }
 
-/** At most one server at a time has rules on trial: where they shut it off, the others still serve. */
+/**
+ * At most one server has firewall rules on trial, so that the others keep serving if the rules cut it off.
+ */
 const findTwoTrials = (input: PlanInput, actions: readonly Action[]): readonly Finding[] => {
   if (!actions.some(({ kind }) => kind === 'firewall.stage')) return []
   const [a, b] = serversOnTrial(input, actions)
@@ -40,7 +42,7 @@ const findTwoTrials = (input: PlanInput, actions: readonly Action[]): readonly F
     : [finding('fatal', say('finding.two-firewalls', { a: nameOf(input, a), b: nameOf(input, b) }), [a, b])]
 }
 
-/** What must never be in a plan where firewalls are concerned. */
+/** Checks the invariants for firewall steps. */
 export const findFirewallSteps = (input: PlanInput, actions: readonly Action[]): readonly Finding[] => [
   ...findUnwitnessed(input, actions),
   ...findTwoTrials(input, actions),

@@ -5,8 +5,8 @@ import { isHeardOf } from '../servers/facts.ts'
 const livesIn = (host: HostView | undefined): number => host?.own.claim?.incarnation ?? 0
 
 /**
- * Data are set aside on another server than the seed alone, only those of an earlier incarnation, and once
- * the seed has a snapshot in the place of its own.
+ * etcd data is set aside only if it belongs to an earlier incarnation, only after the first server has
+ * restored the snapshot, and never on the first server.
  */
 const findWrongAside = (input: PlanInput, actions: readonly Action[]): readonly Finding[] => {
   const { hosts } = input.view
@@ -24,8 +24,8 @@ const findWrongAside = (input: PlanInput, actions: readonly Action[]): readonly 
 }
 
 /**
- * No server promises the new incarnation with etcd data of an older one, once the seed has a snapshot in the
- * place of its own.
+ * After the first server has restored the snapshot, no server may claim the new incarnation while it has etcd
+ * data of an older one.
  */
 const findWrongClaims = (input: PlanInput, actions: readonly Action[]): readonly Finding[] => {
   const { hosts } = input.view
@@ -46,7 +46,7 @@ const findWrongClaims = (input: PlanInput, actions: readonly Action[]): readonly
 const isServer = ({ settled: { seed, roles } }: PlanInput, id: HostId): boolean =>
   id !== seed && roles[id] === 'server'
 
-/** A server that is connected, runs, and has promised itself to an earlier incarnation only. */
+/** True for an online server that is running and still claims an earlier incarnation. */
 const runsBefore = (input: PlanInput, id: HostId, host: HostView): boolean => {
   const { k3s, claim } = host.own
   const runs = host.online.value && k3s?.state === 'active' && isHeardOf(host, input.now)
@@ -59,8 +59,7 @@ const runsBefore = (input: PlanInput, id: HostId, host: HostView): boolean => {
 }
 
 /**
- * No cluster is started beside members of its earlier incarnation that are connected and have not been
- * stopped.
+ * The restored cluster isn't started while members of its earlier incarnation are online and still running.
  */
 const findTwoClusters = (input: PlanInput, actions: readonly Action[]): readonly Finding[] => {
   const { hosts } = input.view
@@ -78,7 +77,7 @@ const findTwoClusters = (input: PlanInput, actions: readonly Action[]): readonly
     )
 }
 
-/** What the second reader has against mixing two incarnations of a cluster on etcd. */
+/** Checks the invariants that keep two incarnations of an etcd cluster from mixing. */
 export const findOlder = (input: PlanInput, actions: readonly Action[]): readonly Finding[] => [
   ...findWrongAside(input, actions),
   ...findWrongClaims(input, actions),

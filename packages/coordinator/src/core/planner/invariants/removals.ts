@@ -12,7 +12,7 @@ import { deletionOf, restoreOf } from '../requests.ts'
 import { membersOf } from '../servers/members.ts'
 import { nameOf } from '../servers/name-of.ts'
 
-/** The host that an action takes out of the cluster, or a part of it; null where it takes nothing out. */
+/** Returns the host that an action removes from the cluster, fully or in part. Null for other actions. */
 const takenBy = ({ kind, host, params }: Action): HostId | null => {
   if (kind === 'k3s.uninstall') return host
   if (kind === 'node.drain' && params.returns === true) return null
@@ -22,7 +22,7 @@ const takenBy = ({ kind, host, params }: Action): HostId | null => {
 const isLearnerOnly = ({ kind, params }: Action): boolean =>
   kind === 'etcd.remove' && params.only === 'learner'
 
-/** The member of a server that has another address by now, and no data any more. */
+/** True for the etcd member of a server that now has another address and no data. */
 const isLeftBehind = ({ settled, view }: PlanInput, { kind, params }: Action): boolean =>
   kind === 'etcd.remove' &&
   params.ip !== settled.node[params.member]?.ip &&
@@ -35,8 +35,8 @@ const isStaleNode = (input: PlanInput, { kind, params }: Action): boolean =>
   membersOf(input).every(({ id, name }) => id !== params.member && name !== params.node)
 
 /**
- * Only a host that the spec no longer means is taken out, a learner that etcd itself lists as one, a member
- * that its host has left behind, or a Node that a restore brought back.
+ * Only these may be removed: a host that left the spec, a member that etcd lists as a learner, a member at a
+ * host's old address, and a Node that a restore brought back.
  */
 const findUnasked = (input: PlanInput, actions: readonly Action[]): readonly Finding[] =>
   actions.flatMap((action) => {
@@ -48,7 +48,7 @@ const findUnasked = (input: PlanInput, actions: readonly Action[]): readonly Fin
     return [finding('fatal', say('finding.unasked-removal', { host: nameOf(input, taken) }), [taken])]
   })
 
-/** The members that vote are counted without the one that goes: enough of them have to vote now. */
+/** After a removal, enough of the remaining members must be voting to form a quorum. */
 const findTooFew = (input: PlanInput, actions: readonly Action[]): readonly Finding[] =>
   actions.flatMap((action) => {
     const taken = takenBy(action)
@@ -77,7 +77,7 @@ const findTooFew = (input: PlanInput, actions: readonly Action[]): readonly Find
         ]
   })
 
-/** What the second reader has against hosts and members that are taken out; a deletion takes them all. */
+/** Checks the invariants for removing hosts and etcd members. A cluster deletion is exempt. */
 export const findRemovals = (input: PlanInput, actions: readonly Action[]): readonly Finding[] => {
   if (deletionOf(input) !== undefined) return []
   return [

@@ -5,11 +5,13 @@ import { nameOf } from '../servers/name-of.ts'
 const dataOn = (input: PlanInput, id: HostId): 'sqlite' | 'etcd' | undefined =>
   input.view.hosts[id]?.own.k3s?.datastore
 
-/** True where some host of the cluster votes in an etcd already: it was moved, or never was on SQLite. */
+/** True if any host already votes in etcd, so the cluster was migrated or never used SQLite. */
 const hasVoter = (input: PlanInput): boolean =>
   (Object.keys(input.settled.roles) as HostId[]).some((id) => input.view.hosts[id]?.own.etcd === 'voter')
 
-/** Data are moved once: those of the seed, of this incarnation, in SQLite, while nobody has an etcd. */
+/**
+ * Data is migrated only once: from the first server's SQLite of this incarnation, while no host runs etcd.
+ */
 const isRightMove = (input: PlanInput, host: HostId): boolean => {
   const { seed, incarnation } = input.settled
   return (
@@ -38,7 +40,7 @@ const findWrongMove = (input: PlanInput, { kind, host }: Action): readonly Findi
   ]
 }
 
-/** Settings or a start for etcd: over data in SQLite k3s would move them at once. */
+/** True for a config or start for etcd, which would make k3s migrate existing SQLite data immediately. */
 const isForEtcd = ({ kind, params }: Action): boolean => {
   if (kind === 'k3s.config') return params.config['cluster-init'] === true
   return kind === 'k3s.start' && params.role === 'server' && params.initialises && params.datastore === 'etcd'
@@ -51,6 +53,6 @@ const findUncopied = (input: PlanInput, action: Action): readonly Finding[] => {
     : []
 }
 
-/** What the second reader has against the move of a cluster from SQLite to etcd. */
+/** Checks the invariants for migrating a cluster from SQLite to etcd. */
 export const findToEtcd = (input: PlanInput, actions: readonly Action[]): readonly Finding[] =>
   actions.flatMap((action) => [...findWrongMove(input, action), ...findUncopied(input, action)])

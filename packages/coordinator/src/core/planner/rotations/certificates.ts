@@ -2,12 +2,14 @@ import type { PlanInput } from '@drover/protocol'
 import { presentOf } from './held.ts'
 import type { RotationKind } from './rotation-kind.ts'
 
-/** Which certificates k3s has to work with: new ones also with each new CA that the datastore has. */
+/**
+ * Returns the certificate generation that k3s should use. It also advances with each new CA in the datastore.
+ */
 export const wantedCertificates = (input: PlanInput): number =>
   (input.settled.rotated?.certificates ?? 0) +
   (input.settled.rotated?.ca === undefined ? 0 : presentOf(input, 'ca'))
 
-/** The certificates that k3s on each host works with, and their keys: it gets new ones by a restart. */
+/** Rotation of each host's k3s certificates and their keys. A host gets new ones by restarting k3s. */
 export const certificates: RotationKind = {
   name: 'rotation.certificates',
   isBehind: (input, { own: { k3s } }) =>

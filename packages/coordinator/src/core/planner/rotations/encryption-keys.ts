@@ -2,7 +2,7 @@ import { optionsFor } from '../../spec/options.ts'
 import { heldRotation } from './held.ts'
 import type { RotationKind } from './rotation-kind.ts'
 
-/** The keys by which k3s encrypts Secrets, where the cluster was made with them. */
+/** Rotation of the keys that encrypt Secrets, for clusters created with secrets encryption. */
 export const encryptionKeys: RotationKind = {
   ...heldRotation('encryption-keys'),
   asksNodes: true,

@@ -4,7 +4,6 @@ import { encryptionKeys } from './encryption-keys.ts'
 import { heldRotation } from './held.ts'
 import type { RotationKind } from './rotation-kind.ts'
 
-/** Every kind of rotation. */
 export const ROTATION_KINDS: { readonly [K in Rotation]: RotationKind } = {
   certificates,
   ca: heldRotation('ca'),

@@ -1,16 +1,19 @@
 import type { PlanInput, Role, SaidCode } from '@drover/protocol'
 import type { Member } from '../servers/members.ts'
 
-/** What the plan has to know of one kind of rotation; the rules of every day bring each host to it. */
+/** Describes one kind of rotation to the planner. The ordinary rules then bring each host up to date. */
 export type RotationKind = {
-  /** What is rotated, for people. */
+  /** The display name of the credential. */
   readonly name: SaidCode
-  /** True where a host has yet to get it; one whose Drover agent can't tell has all it will get. */
+  /**
+   * True if a host still needs the new credential. A host whose Drover agent can't report it counts as up to
+   * date.
+   */
   readonly isBehind: (input: PlanInput, member: Member) => boolean
   /** The roles of the hosts that take part. */
   readonly roles: readonly Role[]
-  /** k3s itself waits for every server that has a Node, whether or not there is a host behind it. */
+  /** Set if k3s waits for every server Node during this rotation, even one without a host. */
   readonly asksNodes?: true
-  /** What of the cluster itself forbids it, if anything does. */
+  /** Returns why the cluster doesn't support this rotation, or null if it does. */
   readonly against?: (input: PlanInput) => SaidCode | null
 }

@@ -9,7 +9,7 @@ import { planCluster } from '../plan-cluster.ts'
 
 const [ONE, TWO] = [hostIdOf('one'), hostIdOf('two')]
 
-/** The server is Drover's by its own facts already; its order stands as said. */
+/** Builds an input in which the server's facts already show it as adopted, with the given open order. */
 const input = (order: Partial<OpenOrder> | null): PlanInput => {
   const spec = buildSpec({ servers: { names: ['one'] }, agents: { names: ['two'] } })
   const hosts = [

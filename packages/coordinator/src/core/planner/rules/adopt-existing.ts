@@ -9,7 +9,7 @@ import { waitCa } from '../waits/wait.ts'
 import { type HostDecision, perMember } from './per-member.ts'
 import { ruleResult } from './rule-result.ts'
 
-/** What runs on a host, held against what the spec gives it. */
+/** Compares the k3s settings running on a host with those that the spec gives it. */
 export const differencesOn = (
   input: PlanInput,
   { id, measured }: Member,
@@ -40,13 +40,14 @@ const adopt = (input: PlanInput, member: Member, existing: ExistingK3s): Action 
 
 const decideHost = (input: PlanInput, member: Member): HostDecision => {
   const existing = existingOn(member)
-  // The preflight says so, and nothing is sent.
+  // If no k3s is running, the preflight reports that and nothing is sent.
   return existing === undefined ? null : { action: adopt(input, member, existing) }
 }
 
 /**
- * Takes over what runs: the first server, which tells the tokens, then all others at once. Nothing restarts,
- * and every other rule rests until all are Drover's, except that snapshots begin once the servers are.
+ * Adopts the running k3s: the first server, which reports the tokens, then all other hosts together. Nothing
+ * restarts. Other rules are suspended until every host is adopted, except that snapshots start once the
+ * servers are.
  */
 export const adoptExisting: Rule = {
   independent: false,

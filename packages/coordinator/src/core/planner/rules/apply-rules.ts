@@ -6,8 +6,8 @@ import { isForAway, withAway } from '../waits/wait-away.ts'
 import { waitOrder } from '../waits/wait.ts'
 
 /**
- * `held`: a rule that others depend on is not done. `now`: the server that an order in flight changes,
- * `next`: the one that this plan does.
+ * `isBlocked`: a rule that others depend on isn't done. `now`: the server that an order in flight changes.
+ * `next`: the server that this round changes.
  */
 type Draft = {
   readonly actions: Map<string, Action>
@@ -18,8 +18,8 @@ type Draft = {
 }
 
 /**
- * Servers are changed one at a time: the one that an order in flight changes first, else the one of the first
- * rule that wants to change any. A deletion takes all of them.
+ * Servers change one at a time. An order in flight has priority, then the first rule that changes a server. A
+ * cluster deletion may change them all.
  */
 const mayChange = (input: PlanInput, draft: Draft, action: Action): boolean => {
   const server = changedServer(input, action)
@@ -52,8 +52,8 @@ const addRule = (input: PlanInput, draft: Draft, rule: Rule): void => {
 }
 
 /**
- * What the rules want together, in their order: disruptive actions only while every earlier rule that others
- * depend on is done, and nothing that is in flight already.
+ * Runs the rules in order and collects their actions and waits. Disruptive actions are dropped while an
+ * earlier blocking rule isn't done, and so are actions already in flight.
  */
 export const applyRules = (input: PlanInput, rules: readonly Rule[]): Omit<Plan, 'findings'> => {
   const now = serverBeingChanged(input)

@@ -5,7 +5,7 @@ import { holdersOf } from '../servers/tolerance.ts'
 import { LIMITS } from '../waits/wait.ts'
 import { ruleResult } from './rule-result.ts'
 
-/** Too few members vote, and hosts are silent that have the missing votes; null where that isn't so. */
+/** Returns a wait if too few members vote and unreachable hosts have the missing votes, otherwise null. */
 const lostQuorum = (input: PlanInput): Wait | null => {
   const holders = holdersOf(input)
   const away = holders.filter((server) => !isReachable(input, server))
@@ -23,10 +23,7 @@ const lostQuorum = (input: PlanInput): Wait | null => {
   }
 }
 
-/**
- * Names the hosts without which etcd takes no writes: whatever else is waited for then only follows from
- * that.
- */
+/** Reports the unreachable hosts that etcd needs for quorum. They are the root cause of any other wait. */
 export const awaitQuorum: Rule = {
   independent: true,
   decide: (input) => {

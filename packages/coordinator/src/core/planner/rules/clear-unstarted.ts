@@ -6,8 +6,8 @@ import { holdsAnything } from '../servers/left-on-host.ts'
 import { inLeaving } from '../waits/wait.ts'
 
 /**
- * Hosts that the spec no longer means, and on which k3s never ran, give back what was put on them, and their
- * promise with it: only then does another server make the cluster.
+ * Uninstalls hosts that left the spec before k3s ever ran on them, which also drops their claims. Only then
+ * can another server initialize the cluster.
  */
 export const clearUnstarted: Rule = {
   independent: false,

@@ -19,10 +19,7 @@ const decideHost = (input: PlanInput, member: Member): HostDecision => {
   }
 }
 
-/**
- * Makes rules that are on trial lasting once somebody has reached the host from outside through them; until
- * then that is waited for.
- */
+/** Waits until a prober has reached the host through its trial rules, then makes them permanent. */
 export const commitFirewall: Rule = {
   independent: true,
   decide: (input) => perMember(input, membersOf(input), (member) => decideHost(input, member)),

@@ -6,7 +6,10 @@ import { hasSnapshot, isOfKind } from '../requests.ts'
 
 type Deletion = RequestOf<'delete-snapshot'>
 
-/** Where no host is named it goes from every server that has it; a named one is asked whatever it has. */
+/**
+ * Without a named host, the snapshot is deleted from every server that has it. A named host gets the order
+ * regardless of its facts.
+ */
 const isOn = (input: PlanInput, member: Member, { params: { snapshot, host } }: Deletion): boolean =>
   host === undefined ? hasSnapshot(input, member, snapshot) : host === member.id
 
@@ -15,7 +18,9 @@ const isGone = (input: PlanInput, { params: { snapshot, host } }: Deletion): boo
     (member) => (host ?? member.id) !== member.id || !hasSnapshot(input, member, snapshot),
   )
 
-/** One of a host at a time: whether it is the last good one is judged anew for each. */
+/**
+ * Deletes one snapshot per host at a time, because each deletion must check whether it is the last good one.
+ */
 const decideHost = (input: PlanInput, member: Member): HostDecision => {
   const request = input.requests
     .filter(isOfKind('delete-snapshot'))
@@ -31,7 +36,7 @@ const decideHost = (input: PlanInput, member: Member): HostDecision => {
   }
 }
 
-/** Deletes the snapshots that persons asked to have deleted. */
+/** Serves user requests to delete snapshots. */
 export const deleteSnapshots: Rule = {
   independent: true,
   decide: (input) => perMember(input, membersOf(input), (member) => decideHost(input, member)),

@@ -7,8 +7,8 @@ import { waitApi } from '../waits/wait.ts'
 import { ruleResult } from './rule-result.ts'
 
 /**
- * Deletes the Nodes that a snapshot brought back of hosts that are no longer members. A plan can't list them,
- * because they only show once the restored API is up.
+ * Deletes the Nodes of former members that a restored snapshot brought back. A plan can't list them, because
+ * they only appear once the restored API is up.
  */
 export const deleteStaleNodes: Rule = {
   independent: false,

@@ -17,7 +17,7 @@ const hosts = names.map((name, at) => buildHost({ name, ip: `10.0.0.1${String(at
 const spec = buildSpec({ servers: { names }, snapshots: { schedule: '0 2 * * *', timeZone: 'UTC', keep: 3 } })
 const settled = settledInput(buildInput({ hosts, spec }).input)
 
-/** The cluster as it should be, led by one of its servers, but for what differs. */
+/** Builds a healthy etcd cluster with a leader, plus the given overrides. */
 const inputOf = (
   about: {
     leader?: Name | null

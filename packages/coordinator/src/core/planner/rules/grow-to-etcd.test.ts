@@ -14,7 +14,7 @@ import { nameOf } from '../servers/name-of.ts'
 const [ONE, TWO] = [hostIdOf('one'), hostIdOf('two')]
 const one = buildHost({ name: 'one' })
 const others = ['two', 'three'].map((name, index) => buildHost({ name, ip: `10.0.0.${String(12 + index)}` }))
-/** The seed as it runs on SQLite, before the spec asked for more. */
+/** The first server running on SQLite, before the spec added servers. */
 const alone = settledInput(
   buildInput({ hosts: [one], spec: buildSpec({ servers: { names: ['one'] } }) }).input,
 )

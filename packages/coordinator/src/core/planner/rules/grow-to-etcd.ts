@@ -11,7 +11,7 @@ import { needsRestart } from '../actions/start-action.ts'
 import { takeAction } from '../actions/take-action.ts'
 import { waitApi, waitPrepared } from '../waits/wait.ts'
 
-/** The name of the snapshot from before the move. */
+/** The name of the snapshot taken before the migration to etcd. */
 export const beforeMove = (incarnation: number): string => `before-etcd-${String(incarnation)}`
 
 const decideHost = (input: PlanInput, seed: Member): HostDecision => {
@@ -32,8 +32,8 @@ const decide = (input: PlanInput, seed: Member): RuleResult =>
   perMember(input, [seed], () => decideHost(input, seed))
 
 /**
- * The seed of a cluster on SQLite goes to etcd where the spec asks for it: with a snapshot from before, and
- * as it runs now, so that a restart comes first.
+ * Migrates the first server from SQLite to etcd when the spec asks for it, after taking a snapshot. Any
+ * pending restart happens first.
  */
 export const growToEtcd: Rule = {
   independent: false,

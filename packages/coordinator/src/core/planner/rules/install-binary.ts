@@ -4,7 +4,10 @@ import { type Member, stayersOf } from '../servers/members.ts'
 import { type HostDecision, perMember } from './per-member.ts'
 import { artifactsOf, hasBinary } from '../actions/prepared.ts'
 
-/** What puts the settled binary and images on a host; null where they are there, or no hashes are known. */
+/**
+ * Returns the action that installs the resolved binary and images, or null if they are installed or no hashes
+ * are known.
+ */
 export const installAction = (input: PlanInput, member: Member): Action | null => {
   const wanted = artifactsOf(input, member)
   if (wanted === undefined || hasBinary(input, member)) return null
@@ -24,7 +27,10 @@ const decideHost = (input: PlanInput, member: Member): HostDecision => {
   return action === null ? null : { action }
 }
 
-/** Every member has the k3s binary and the images of the spec, by hash. Runs ahead: nothing starts by it. */
+/**
+ * Ensures that every member has the spec's k3s binary and images, compared by hash. It doesn't wait for other
+ * rules, because it starts nothing.
+ */
 export const installBinary: Rule = {
   independent: true,
   decide: (input) => perMember(input, stayersOf(input), (member) => decideHost(input, member)),

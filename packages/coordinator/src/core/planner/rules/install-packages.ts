@@ -9,7 +9,10 @@ import { type HostDecision, perMember } from './per-member.ts'
 const lackedBy = ({ spec: { addons = [] } }: PlanInput, { own }: Member): readonly PackageSet[] =>
   own.installable.filter((set) => addons.some(({ name }) => name === set))
 
-/** The files up to the first add-on whose packages a host has still to get; one that is away gets them later. */
+/**
+ * Returns the manifests before the first add-on whose packages some host still needs. Offline agents get
+ * their packages later.
+ */
 export const withPackages = (input: PlanInput, wanted: readonly Manifest[]): readonly Manifest[] => {
   if (wanted.length === 0) return wanted
   const lacked = new Set<string>(
@@ -27,8 +30,8 @@ const decideHost = (input: PlanInput, member: Member): HostDecision => {
 }
 
 /**
- * Every member has the packages of the add-ons; after the binary, so that a host which can't get k3s stays as
- * it was.
+ * Ensures that every member has the OS packages that add-ons need. It runs after the binary install, so a
+ * host that can't get k3s stays unchanged.
  */
 export const installPackages: Rule = {
   independent: true,

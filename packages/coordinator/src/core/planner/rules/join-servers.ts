@@ -27,7 +27,7 @@ import { isReachable } from '../servers/facts.ts'
 const stayers = (input: PlanInput): readonly Member[] =>
   serversInTurn(input).filter(({ id }) => !isLeaving(input, id))
 
-/** A learner that nobody brings to a vote any more is taken out, by a server that votes. */
+/** Has a voting server remove a stuck etcd learner that will never be promoted. */
 const removeLost = (input: PlanInput, learner: Member): readonly Action[] => {
   const by = promoterOf(input, learner.id)
   if (by === undefined || !isReachable(input, by)) return []
@@ -42,7 +42,7 @@ const start = (input: PlanInput, server: Member): HostDecision => {
     : { wait: waitPrepared(input, server, missing) }
 }
 
-/** Gives a learner its vote, once all others have theirs. */
+/** Promotes a learner once all other members vote. */
 const promote = (input: PlanInput, learner: Member): readonly Action[] => {
   const by = promoterOf(input, learner.id)
   return by === undefined || !isApiUp(input) || votelessBeside(input, learner.id).length > 0
@@ -50,7 +50,7 @@ const promote = (input: PlanInput, learner: Member): readonly Action[] => {
     : [promoteAction(input, by, learner)]
 }
 
-/** A joiner is started and promoted at once: both are one change. */
+/** A joining server is started and promoted together, as one change. */
 const join = (input: PlanInput, joiner: Member): RuleResult => {
   const unclear = waitCa(input)
   if (unclear !== null) return ruleResult([], [unclear])
@@ -63,8 +63,8 @@ const join = (input: PlanInput, joiner: Member): RuleResult => {
 const isBegun = ({ own: { k3s } }: Member): boolean => k3s?.state === 'starting' || k3s?.state === 'active'
 
 /**
- * Who is to join next: whose start was cut short comes first, since its learner may be there already; who can
- * be reached comes before who is away, and who is off for good is not waited for.
+ * Picks the next server to join. One whose start was interrupted comes first, because its learner may already
+ * exist. Reachable servers come before offline ones, and permanently lost ones are skipped.
  */
 const nextJoiner = (input: PlanInput): Member | undefined => {
   const newcomers = stayers(input).filter(
@@ -79,13 +79,14 @@ const nextJoiner = (input: PlanInput): Member | undefined => {
 }
 
 /**
- * Servers whose vote is awaited. Before another one joins that is asked of all, else of each but those that
- * are away: they would hold up what they have no part in. Nobody joins an etcd that takes no new data.
+ * Returns the servers whose vote must be awaited. Before a join that is all of them, and none may have a full
+ * etcd. Otherwise offline servers aren't awaited, because they would block unrelated work.
  */
 const awaited = (input: PlanInput, joiner: Member | undefined): readonly Member[] =>
   startedServers(input).filter((server) => {
     if (server.membership === 'stopped' || server.id === joiner?.id) return false
-    // Its restart comes first where it can be made; one that can't be, as its host is away, has no vote to give.
+    // A pending restart comes first if it is possible. A server that can't restart because it is offline
+    // isn't voting either.
     if (needsRestart(input, server) && (joiner === undefined || server.membership === 'voter')) return false
     return joiner === undefined
       ? !isLeaving(input, server.id) && !votes(server.own.etcd)
@@ -104,7 +105,7 @@ const awaitVotes = (input: PlanInput, servers: readonly Member[]): RuleResult =>
   )
 }
 
-/** The first that fits: remove a dead learner, start, promote, join. */
+/** Takes the first step that applies: remove a stuck learner, start a stopped server, promote, or join. */
 const next = (input: PlanInput, seed: Member): RuleResult => {
   const lost = stayers(input).find(({ membership }) => membership === 'lost')
   const removal = lost === undefined || !isApiUp(input) ? [] : removeLost(input, lost)
@@ -120,13 +121,15 @@ const next = (input: PlanInput, seed: Member): RuleResult => {
   return isApiUp(input) ? join(input, joiner) : ruleResult([], [waitApi(speakerOf(input, seed))])
 }
 
-/** Its Node alone says too little after a boot: for a while Kubernetes takes it for what it was before. */
+/**
+ * Checks k3s as well as the Node, because after a reboot Kubernetes shows the Node's old status for a while.
+ */
 const isUp = ({ own: { k3s }, heard: { node } }: Member): boolean =>
   k3s?.state !== 'starting' && (node === 'ready' || node === 'cordoned')
 
 /**
- * Waits for what does not hold up the next join: the API, and the Node of each server that is there;
- * Kubernetes takes that of one that is away for not Ready.
+ * Returns the waits that don't block the next join: the API, and each online server's Node. An offline
+ * server's Node is NotReady anyway.
  */
 const waitUp = (input: PlanInput, seed: Member): readonly Wait[] => {
   if (!isApiUp(input)) return [waitApi(speakerOf(input, seed))]
@@ -139,8 +142,8 @@ const waitUp = (input: PlanInput, seed: Member): readonly Wait[] => {
 }
 
 /**
- * True for a server whose upgrade waits for its window, for days perhaps, and that takes in one that has the
- * new version already.
+ * True if a server's upgrade is waiting for its window, possibly for days, and a server with the new version
+ * can join it.
  */
 const takesInNewer = (input: PlanInput, server: Member): boolean => {
   const { runs } = server.own.k3s ?? {}
@@ -149,8 +152,8 @@ const takesInNewer = (input: PlanInput, server: Member): boolean => {
 }
 
 /**
- * Settings that keep a member down are replaced before anything else, those of members that vote before
- * another joins: both by a restart, which is a rule of its own.
+ * True if a restart must come first: of a member that its settings keep down, or of voters before another
+ * server joins. A separate rule does the restarts.
  */
 const restartsFirst = (input: PlanInput): boolean => {
   const changed = stayers(input).filter(
@@ -171,8 +174,8 @@ const decide = (input: PlanInput, seed: Member): RuleResult => {
 }
 
 /**
- * On etcd servers join one at a time, as the spec names them, each once every member votes and the API
- * answers; that a Node is Ready is awaited beside the next join.
+ * Joins etcd servers one at a time in spec order, each once every member votes and the API is up. A Node
+ * becoming Ready is awaited in parallel with the next join.
  */
 export const joinServers: Rule = {
   independent: false,

@@ -13,9 +13,8 @@ const decideHost = (input: PlanInput, member: Member): HostDecision => {
 }
 
 /**
- * Every member has an IPv4 default route before k3s starts: its own, else one that Drover makes and keeps.
- * Runs ahead, but after the binary, as the settings do: a deletion finds by the binary what belongs to the
- * cluster.
+ * Ensures that every member has an IPv4 default route before k3s starts, adding and maintaining one if
+ * needed. It runs after the binary install, because a deletion uses the binary to find the cluster's hosts.
  */
 export const keepRoute: Rule = {
   independent: true,

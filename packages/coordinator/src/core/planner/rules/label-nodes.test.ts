@@ -17,7 +17,7 @@ const [ONE, W1] = [hostIdOf('one'), hostIdOf('w1')]
 
 const having = (id: typeof W1, facts: Partial<HostFacts>, input = whole): PlanInput =>
   withFacts(input, { [id]: facts })
-/** As it is known while nobody tells what Drover gave the Node. */
+/** Returns the input as it is before any server reports the Node's managed labels. */
 const untold = (input: PlanInput): PlanInput => {
   const host = input.view.hosts[W1]
   if (host === undefined) throw new Error('no host')

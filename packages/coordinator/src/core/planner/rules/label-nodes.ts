@@ -19,8 +19,8 @@ import { ruleResult } from './rule-result.ts'
 type Words = readonly string[]
 
 /**
- * Labels and taints in the settings that a host has now; they are those of an earlier spec until it gets
- * others.
+ * Returns the labels and taints in a host's current config, which come from an earlier spec until the config
+ * is rewritten.
  */
 const wordsIn = (text: string): Words =>
   !text.includes('\nnode-label:') && !text.includes('\nnode-taint:') ? [] : readWords(text)
@@ -30,17 +30,20 @@ const readWords = (text: string): Words =>
     [...list.matchAll(/^ {2}- "([^"\\]*)"$/gm)].flatMap(([, word]) => word ?? []),
   )
 
-/** Of a label the key, of a taint also its effect: a Node has one of each. */
+/** Returns a label's key, or a taint's key and effect. A Node has at most one of each. */
 const slotOf = (word: string): string => word.replace(/=[^:]*/, '')
 
-/** What a Node is to have, and what it has of an earlier spec; null where it is as it should be, or not known. */
+/**
+ * Returns the labels and taints that a Node should have, and the obsolete ones to remove. Null if the Node is
+ * up to date or its state is unknown.
+ */
 const marksOf = (
   input: PlanInput,
   { id, own, heard: { given } }: Member,
 ): { readonly wanted: Words; readonly gone: Words } | null => {
   const { labels, taints } = nodeWordsOf(input, id)
   const wanted = [...labels, ...taints.toSorted()]
-  // More than a Node's state has room for are left to k3s, which gives them to a new Node.
+  // If there are more than a Node report can hold, they are left to k3s, which applies them to new Nodes.
   if (given === undefined || wanted.length > MOST_NODE_WORDS) return null
   const slots = wanted.map(slotOf)
   const had = new Set([...given, ...wordsIn(own.config?.text ?? '')])
@@ -63,7 +66,7 @@ const label = (input: PlanInput, by: Member, member: Member): Action | null => {
   return makeAction(['node.label', by.id], params, say('why.label'))
 }
 
-/** The server by whose word the labels are known: the first one, or another whose Drover agent can do it. */
+/** Picks the server that applies labels: the first server, or another one whose Drover agent supports it. */
 const labellerOf = (input: PlanInput): Member | undefined => {
   const able = startedServers(input).filter(
     (server) =>
@@ -75,7 +78,7 @@ const labellerOf = (input: PlanInput): Member | undefined => {
   return able.find(({ id }) => id === input.settled.seed) ?? able[0]
 }
 
-/** Its kubelet is up, and the Node will be there in a moment. */
+/** True if the kubelet is up and its Node is about to register. */
 const isRegistering = (input: PlanInput, member: Member): boolean =>
   member.heard.given === undefined &&
   member.own.k3s?.state === 'active' &&
@@ -83,8 +86,8 @@ const isRegistering = (input: PlanInput, member: Member): boolean =>
   nodeWordsOf(input, member.id).labels.length + nodeWordsOf(input, member.id).taints.length > 0
 
 /**
- * Nodes have the labels and taints of the spec, also those that it has got since they registered, and none
- * that Drover gave them for an earlier one. k3s itself only looks at them when a Node registers.
+ * Keeps each Node's labels and taints in sync with the spec, and removes those that Drover set for an earlier
+ * spec. k3s itself applies them only when a Node registers.
  */
 export const labelNodes: Rule = {
   independent: true,

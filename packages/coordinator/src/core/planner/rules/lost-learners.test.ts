@@ -34,7 +34,7 @@ const learner: Partial<HostFacts> = {
 }
 const joining = withFacts(whole, { [TWO]: learner, [THREE]: prepared(THREE) })
 const NOW = 100_000
-/** Everything was seen just now, but for one host that is away since then. */
+/** Marks all hosts as just seen, except one that has been offline since the given time. */
 const awaySince = (input: PlanInput, id: HostId, since: number): PlanInput => {
   const hosts = Object.entries(input.view.hosts).map(([key, host]) => [
     key,

@@ -3,12 +3,12 @@ import type { Member } from '../servers/members.ts'
 import { ruleResult } from './rule-result.ts'
 import { waitReach } from '../waits/wait.ts'
 
-/** What a rule wants of one host. */
+/** A rule's decision for one host: an action, a wait or nothing. */
 export type HostDecision = { readonly action: Action } | { readonly wait: Wait } | null
 
 /**
- * Asks `decideHost` for each host that can be reached; for the others there is a wait instead of an action,
- * where something has to be done there.
+ * Collects the decisions of `decideHost` for all members. An unreachable host that needs something gets a
+ * wait instead.
  */
 export const perMember = (
   input: PlanInput,

@@ -28,8 +28,8 @@ const decide = (input: PlanInput, mover: Member, had: string): RuleResult => {
 }
 
 /**
- * An etcd member can't change its address in place. After a snapshot its server gives it up, and another one
- * takes it out; then it is a server like any that has yet to join.
+ * An etcd member can't change its address in place. After a snapshot, the server leaves etcd and another
+ * server removes its member. It then joins like a new server.
  */
 export const rejoinMoved: Rule = {
   independent: false,

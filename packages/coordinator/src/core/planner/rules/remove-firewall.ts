@@ -11,11 +11,13 @@ type Why = 'why.firewall.remove' | 'why.firewall.gone' | 'why.firewall.released'
 const removal = (member: Member, why: Why): Action =>
   makeAction(['firewall.remove', member.id], {}, say(why, { host: member.name }))
 
-/** Takes our rules off a host, with all that keeps them, once it can read them. */
+/**
+ * Removes Drover's firewall rules and their persistence from a host, or waits until the host can read them.
+ */
 export const unguard = (member: Member, why: Why): HostDecision =>
   isUnread(member) ? { wait: waitUnread(member) } : { action: removal(member, why) }
 
-/** A spec without a firewall wants none: what Drover made is taken away, what others made is not touched. */
+/** Removes Drover's firewall when the spec has none. Rules made by others aren't touched. */
 export const removeFirewall: Rule = {
   independent: true,
   decide: (input) =>

@@ -29,7 +29,10 @@ const whole = settledInput(
     .input,
 )
 
-/** What is chosen when hosts are said to be gone for good, and the input that it is planned from. */
+/**
+ * Resolves the config after the given hosts are declared permanently lost, and returns it with the planner
+ * input.
+ */
 const after = (
   lost: readonly HostId[],
   change: { readonly spec?: typeof spec; readonly spare?: boolean } = {},

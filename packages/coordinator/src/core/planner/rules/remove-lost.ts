@@ -12,7 +12,7 @@ import { isListed, tidyUp } from './tidy-up.ts'
 const isLost = ({ settled: { lost = {} } }: PlanInput, { id, online }: Member): boolean =>
   Object.hasOwn(lost, id) && !online.value
 
-/** Before a member that nobody can ask any more is taken out for good there is a snapshot without it. */
+/** Takes a snapshot before removing a dead etcd member, because the removal can't be undone. */
 const snapshotOf = (input: PlanInput, by: Member, id: HostId): HostDecision => {
   const { at } = input.settled.lost?.[id] ?? { at: 0 }
   const name = freeName(input, `before-loss-${timeName(at)}`)
@@ -34,8 +34,8 @@ const decideHost = (input: PlanInput, leaver: Member): HostDecision => {
 }
 
 /**
- * Takes hosts out that are gone for good, one after the other, before anybody joins: etcd takes in nobody
- * while one of its members is missing.
+ * Removes permanently lost hosts one at a time, before any join. etcd accepts no new member while one is
+ * missing.
  */
 export const removeLost: Rule = {
   independent: false,

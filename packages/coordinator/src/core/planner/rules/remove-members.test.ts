@@ -40,10 +40,7 @@ const leaving = (...ids: readonly HostId[]): PlanInput => ({
   settled: { ...whole.settled, leaving: ids },
 })
 
-/**
- * What is done, but for settings that name another server, and schedules that are spread over those that
- * stay.
- */
+/** Lists the planned actions, without the join URL and schedule updates on the remaining hosts. */
 const lasting = (input: PlanInput): readonly string[] =>
   does(input).filter((line) => !line.startsWith('k3s.config') && !line.startsWith('schedule.set'))
 const waits = (input: PlanInput): readonly string[] =>

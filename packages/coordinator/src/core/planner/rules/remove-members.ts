@@ -11,15 +11,15 @@ import { waitQuorum } from '../waits/wait-quorum.ts'
 import { elsewhere, isListed, tidyUp, waitSeen } from './tidy-up.ts'
 import { isReachable } from '../servers/facts.ts'
 
-/** The members whose vote counts, the one that leaves among them. */
+/** Counts the voting members, including the leaving one. */
 const votersOf = (input: PlanInput): number =>
   membersOf(input, 'server').filter(
     ({ membership, heard }) => heard.listed === 'voter' || membership === 'voter',
   ).length
 
 /**
- * True where a member that is only stopped would cost the quorum, or leave none to spare: its vote counts
- * until it is taken out, and another host may be lost in that moment.
+ * True if stopping the member first would lose quorum or leave no margin. Its vote counts until it is
+ * removed, and another host may fail meanwhile.
  */
 const goesFirst = (input: PlanInput, leaver: Member): boolean => {
   if (!isOnEtcd(input) || !isListed(leaver) || leaver.membership !== 'voter') return false
@@ -27,19 +27,19 @@ const goesFirst = (input: PlanInput, leaver: Member): boolean => {
   return voting - 1 <= quorumOf(votersOf(input))
 }
 
-/**
- * A Node is cordoned before its pods are evicted: until the drain has ended its kubelet has to be there to
- * stop them.
- */
+/** A Node is cordoned before its pods are evicted, and its kubelet must keep running until the drain ends. */
 const isToDrain = ({ open }: PlanInput, { id, heard: { node } }: Member): boolean =>
   node === 'ready' ||
   open.some(({ key, change, endedAt }) => key.startsWith('node.drain@') && change === id && endedAt === null)
 
-/** The votes that have to be there before one goes; who is no member any more takes none along. */
+/**
+ * Returns the non-voting servers that block this removal. A server that is no longer an etcd member isn't
+ * blocked.
+ */
 const missingVotes = (input: PlanInput, { id, role, heard }: Member): readonly Member[] =>
   role === 'server' && isOnEtcd(input) && heard.listed !== 'none' ? votelessBeside(input, id) : []
 
-/** What is done while k3s is still on the host. */
+/** Decides the next removal step while k3s is still installed on the host. */
 const takeOff = (leave: Leave): HostDecision => {
   const { input, leaver } = leave
   const unreached = waitReach(input, leaver)
@@ -62,7 +62,7 @@ const takeOff = (leave: Leave): HostDecision => {
 const decideHost = (leave: Leave): HostDecision =>
   holdsAnything(leave.leaver, leave.input.spec.cluster) ? takeOff(leave) : tidyUp(leave)
 
-/** A tenth of the agents at a time, at least one; those whose leave has begun come first. */
+/** Picks a tenth of the agents, at least one. Agents whose removal has begun come first. */
 const agentsNow = (input: PlanInput): readonly Member[] => {
   const leavers = byProgress(input, 'agent')
   const here = leavers.filter(
@@ -84,8 +84,8 @@ const byProgress = (input: PlanInput, role: Member['role']): readonly Member[] =
     .toSorted((a, b) => progressOf(input, a) - progressOf(input, b))
 
 /**
- * Hosts that the spec no longer means leave: agents a tenth at a time, servers one by one, each only once all
- * that remain vote.
+ * Removes the hosts that left the spec: agents a tenth at a time, and servers one by one while all remaining
+ * servers vote.
  */
 export const removeMembers: Rule = {
   independent: false,

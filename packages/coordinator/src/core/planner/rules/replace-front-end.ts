@@ -14,8 +14,8 @@ const decideHost = (input: PlanInput, member: Member): HostDecision => {
 }
 
 /**
- * Where the spec says so, ufw or firewalld is turned off once Drover's own rules are kept; else it is on
- * again.
+ * With `existing: replace`, turns ufw or firewalld off once Drover's rules are confirmed. Otherwise turns it
+ * back on.
  */
 export const replaceFrontEnd: Rule = {
   independent: true,

@@ -36,7 +36,7 @@ const k3sOf = (input: PlanInput, name: string, patch: object): Partial<HostFacts
   return k3s ? { k3s: { ...k3s, ...patch } } : {}
 }
 
-/** Everybody has the new binary; `upgraded` run it, the others still the old one. */
+/** Builds a cluster in which every host has the new binary, but only the `upgraded` hosts run it. */
 const upgrading = (patch: Patch, upgraded: readonly string[] = []): PlanInput => {
   const input = clusterOf(patch)
   const name = 'before-v1.36.2-k3s1-1'
@@ -97,7 +97,7 @@ describe('another version of k3s', () => {
       const input = withFacts(upgrading({}, ['one', 'two']), late)
       expect([does(input), waits(input)]).toEqual([[], ['pods one']])
       expect(order(input)[0]).toBe('three')
-      // What may mend them isn't held up once all hosts have the version.
+      // Once all hosts are upgraded, unhealthy pods no longer block changes that might fix them.
       expect(waits(withFacts(upgrading({}, [...SERVERS, ...AGENTS]), late))).toEqual([])
     },
   )

@@ -30,7 +30,7 @@ const restart = (input: PlanInput, member: Member): HostDecision => {
     : { action: drainFirst(input, member) ?? startAction(input, member, true) }
 }
 
-/** Hosts are drained one at a time: each takes pods of the one before. */
+/** Hosts are drained one at a time, because each takes on the pods of the previous one. */
 const oneDrain = (input: PlanInput, actions: readonly Action[]): readonly Action[] => {
   const drains = actions.filter(({ kind }) => kind === 'node.drain')
   const first =
@@ -39,22 +39,24 @@ const oneDrain = (input: PlanInput, actions: readonly Action[]): readonly Action
 }
 
 /**
- * One that has no vote to lose, or no pods any more, comes first, and the one that leads the others last:
- * they elect another once.
+ * A non-voting or already drained server restarts first. The etcd leader restarts last, so that there is only
+ * one election.
  */
 const turnOf = (input: PlanInput, { id, membership, heard }: Member): number => {
   if ((isOnEtcd(input) && membership !== 'voter') || heard.drained === true) return 0
   return id === input.view.facts.leader?.value ? 2 : 1
 }
 
-/** The server that is restarted next. */
+/** Picks the server to restart next. */
 const nextServer = (input: PlanInput, due: readonly Member[]): readonly Member[] =>
   due
     .filter(({ role }) => role === 'server')
     .toSorted((a, b) => turnOf(input, a) - turnOf(input, b))
     .slice(0, 1)
 
-/** Of those that have to wait for a server one is enough to say so. */
+/**
+ * Picks the next batch of agents, plus one of those that are waiting for a server, so that the wait is shown.
+ */
 const nextAgents = (input: PlanInput, due: readonly Member[]): readonly Member[] => {
   const agents = due.filter(({ role }) => role === 'agent')
   const free = agents.filter((agent) => serverBefore(input, agent) === undefined)
@@ -62,12 +64,12 @@ const nextAgents = (input: PlanInput, due: readonly Member[]): readonly Member[]
   return [...batchOf(input, free), ...(waiting === undefined ? [] : [waiting])]
 }
 
-/** Who may be restarted now, and what the others wait for. */
+/** The members that may restart now, and the waits of the others. */
 type Due = { readonly due: readonly Member[]; readonly waits: readonly Wait[] }
 
 /**
- * Another version goes from host to host only in its window, and while each that has it is well; agents that
- * are away have their turn when they are back.
+ * An upgrade proceeds only within its window, and while every upgraded host is healthy. Offline agents
+ * restart when they are back.
  */
 const dueNow = (input: PlanInput): Due => {
   const all = stayersOf(input).filter(
@@ -100,7 +102,7 @@ const decide = (input: PlanInput): RuleResult => {
 }
 
 /**
- * Restarts what runs with older settings than are on its disk: servers one by one, on etcd each while all
- * others vote, then agents some at a time.
+ * Restarts k3s where it runs with outdated settings: servers one by one (on etcd, only while all others
+ * vote), then agents in batches.
  */
 export const restartChanged: Rule = { independent: false, decide }

@@ -32,9 +32,8 @@ const rotate = (input: PlanInput, server: Member, what: DatastoreKind): HostDeci
 }
 
 /**
- * What the datastore keeps for all servers is replaced there first, by one of them, while all are up; the
- * others are then given it before any of them restarts. One change at a time: each has to have started with
- * the last.
+ * Rotates a credential in the datastore first, from one server while all are up. The other servers receive it
+ * before any of them restarts. Every server must have started with one change before the next is made.
  */
 export const rotateDatastore: Rule = {
   independent: false,

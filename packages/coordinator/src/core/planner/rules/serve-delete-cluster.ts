@@ -25,8 +25,8 @@ const leave = (input: PlanInput, member: Member, request: RequestOf<'delete-clus
 }
 
 /**
- * Takes k3s off the agents, then, when nothing is left on any of them, off the servers; a host's firewall
- * goes after its k3s. Every other rule rests meanwhile. Where the cluster is only released, k3s stays.
+ * Uninstalls k3s from all agents and then from the servers, removing each host's firewall after its k3s. All
+ * other rules are suspended meanwhile. If the cluster is only released, k3s stays.
  */
 export const serveDeleteCluster: Rule = {
   independent: false,

@@ -27,7 +27,10 @@ const read = (input: PlanInput, server: Member, request: Asked): Action => {
   return makeAction(['kubeconfig.read', server.id], params, say('why.kubeconfig', { who: request.askedBy }))
 }
 
-/** Through the server that was asked for; else through the seed, or another one while that is away. */
+/**
+ * Reads from the requested server. By default it uses the first server, or another one if that is
+ * unreachable.
+ */
 const serve = (input: PlanInput, seed: Member, request: Asked): RuleResult => {
   const wanted = request.params.server
   const server =

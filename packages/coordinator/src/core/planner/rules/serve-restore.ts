@@ -20,9 +20,9 @@ import { ruleResult } from './rule-result.ts'
 import { waitAbsent } from '../waits/wait-absent.ts'
 
 /**
- * The seed has the k3s that goes on with the snapshot. A host that had no part in the cluster gets one first,
- * in the incarnation before: the new one is promised with the data. So does one with another server token
- * than the one that opens the snapshot.
+ * Ensures that the first server has the right k3s binary and config for the snapshot. A host new to the
+ * cluster, or with a server token that can't decrypt the snapshot, is first configured in the previous
+ * incarnation. It claims the new one only with the restored data.
  */
 const prepare = (input: PlanInput, seed: Member): Action | null => {
   const isMember = seed.own.claim?.cluster === input.spec.cluster
@@ -36,7 +36,7 @@ const prepare = (input: PlanInput, seed: Member): Action | null => {
   return installAction(input, seed) ?? configAction(input, asServer, about)
 }
 
-/** What the host no longer has comes from its copy first. */
+/** If the host no longer has the snapshot, it is fetched from the backup first. */
 const restore = (input: PlanInput, seed: Member, request: RequestOf<'restore'>): Action => {
   const { cluster } = input.spec
   const { incarnation } = input.settled
@@ -62,9 +62,9 @@ const restore = (input: PlanInput, seed: Member, request: RequestOf<'restore'>):
 }
 
 /**
- * Puts the snapshot that was asked for in the place of the seed's data. Until it is there every other rule
- * rests, then they bring the cluster up. On etcd the other members go on meanwhile: where the snapshot is at
- * fault, nothing is lost.
+ * Replaces the first server's data with the requested snapshot. Other rules are suspended until then, and
+ * bring the cluster up afterwards. On etcd the other members keep running meanwhile, so a bad snapshot loses
+ * nothing.
  */
 export const serveRestore: Rule = {
   independent: false,

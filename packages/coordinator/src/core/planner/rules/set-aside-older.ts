@@ -14,7 +14,8 @@ const setAside = (input: PlanInput, { id, name }: Member): Action => {
     { cluster: input.spec.cluster, incarnation, seed },
     say(isGoingOn(input) ? 'why.set-aside.late' : 'why.set-aside', { host: name, incarnation }),
   )
-  // Until the seed is started all of them are one change: the end of the incarnation before.
+  // Until the first server starts, all these actions count as one change, which ends the previous
+  // incarnation.
   return isGoingOn(input) ? action : { ...action, change: seed }
 }
 
@@ -33,9 +34,8 @@ const decide = (input: PlanInput): RuleResult => {
 }
 
 /**
- * Ends the incarnation before on all servers that can be reached, before the seed of the new one is started:
- * no two clusters live side by side. Who comes back later is taken out of the old one in the same way, and
- * then joins.
+ * Stops the previous incarnation on all reachable servers before the restored first server starts, so that
+ * two clusters never run at once. A server that returns later is treated the same way and then joins.
  */
 export const setAsideOlder: Rule = {
   independent: false,

@@ -29,7 +29,7 @@ const file = (sha256: string, more: Partial<Files[string]> = {}): Files[string] 
   said: null,
   ...more,
 })
-/** The input where servers have these files. */
+/** Builds an input in which the servers have these manifest files. */
 const having = (...files: readonly Files[]): PlanInput =>
   withFacts(
     input,
@@ -54,7 +54,7 @@ it('gives all servers one add-on after the other', () => {
   expect(told(having({}))).toEqual(NAMES.map((name) => sets(name, 'a', A)))
   const late = file(A, { ready: false, said: 'default/a: ErrImageNeverPull' })
   expect(told(having({ a: late }))).toEqual(["add-on a isn't ready yet: default/a: ErrImageNeverPull"])
-  // all servers see the same pods
+  // All servers see the same pods.
   expect(told(having({ a: late }, { a: late }, { a: file(A) }))).toEqual(
     NAMES.map((name) => sets(name, 'b', B)),
   )

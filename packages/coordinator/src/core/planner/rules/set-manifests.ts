@@ -27,10 +27,12 @@ type Told = HostFacts['manifests'][string]
 
 const EMPTY = textDigest(EMPTY_MANIFEST)
 
-/** A file that k3s is to look at next, and what a server says of it that has it already. */
+/** A manifest file that is due, and its status as reported by a server that already has it. */
 type Due = { readonly file: File; readonly told: Told | undefined }
 
-/** All servers see the same objects: what one says of a file holds for each that has it. */
+/**
+ * All servers see the same objects, so one server's status for a file applies to every server that has it.
+ */
 const toldOf = (servers: readonly Member[], name: string, sha256: string): Told | undefined => {
   const told = servers.flatMap(({ own: { manifests } }) => {
     const one = manifests[name]
@@ -39,7 +41,7 @@ const toldOf = (servers: readonly Member[], name: string, sha256: string): Told 
   return told.find(({ ready }) => ready) ?? told[0]
 }
 
-/** They come one after the other: the next one when all before it are ready. */
+/** Manifests are applied in order, each once all earlier ones are ready. */
 const nextWanted = (servers: readonly Member[], wanted: readonly Manifest[]): readonly Due[] => {
   const all = wanted.map(({ name, sha256, chart }): Due => ({
     file: { name, sha256, ...(chart === undefined ? {} : { chart }) },
@@ -49,13 +51,12 @@ const nextWanted = (servers: readonly Member[], wanted: readonly Manifest[]): re
   return late === -1 ? all : all.slice(0, late + 1)
 }
 
-/** What needs another file goes before that one. */
+/** True if one file depends on the other. The dependent file is removed first. */
 const needs = (name: string, other: string): boolean =>
   other === `${name}-crds` || (name.startsWith(`${other}-`) && name !== `${other}-crds`)
 
 /**
- * k3s does nothing when a file is gone: so it is emptied first, and removed when all that it made is gone,
- * too.
+ * k3s ignores a deleted manifest. So the file is emptied first, and removed once all its objects are gone.
  */
 const nextUnwanted = (servers: readonly Member[], wanted: readonly Manifest[]): readonly Due[] => {
   const names = new Set(servers.flatMap(({ own }) => Object.keys(own.manifests)))
@@ -68,7 +69,10 @@ const nextUnwanted = (servers: readonly Member[], wanted: readonly Manifest[]): 
     })
 }
 
-/** What differs on a server; a file that is to go is only there to be removed. */
+/**
+ * Returns the files that differ on a server. A file that is being removed isn't created on a server that
+ * lacks it.
+ */
 const differing = ({ own: { manifests } }: Member, due: readonly Due[]): File[] =>
   due.flatMap(({ file }) => {
     const has = manifests[file.name]
@@ -92,7 +96,7 @@ const setFiles = (input: PlanInput, server: Member, of: { due: readonly Due[]; w
 const whyWanted: Why = (about) => say('why.manifests', about)
 const whyLeaving: Why = ({ names }) => say('why.manifests.leaving', { names })
 
-/** Waits for the first file that has not done its work: those after it wait for it too. */
+/** Waits for the first file that isn't ready, which also blocks the files after it. */
 const awaitFirst = (servers: readonly Member[], due: readonly Due[]): readonly Wait[] => {
   const late = due.find(({ file, told }) => file.sha256 !== null && told?.ready === false)
   if (late === undefined) return []
@@ -122,12 +126,12 @@ const decide = (input: PlanInput): RuleResult => {
 }
 
 /**
- * Gives all servers the same files of the add-ons, one add-on after the other. Nothing else waits for them:
- * what doesn't get ready holds up the add-ons after it, and the end of the run.
+ * Writes the same add-on manifests to all servers, one add-on at a time. An add-on that isn't ready blocks
+ * only the later add-ons and the end of the run.
  */
 export const setManifests: Rule = { independent: true, decide }
 
-/** Files that have to lie there before k3s starts for the first time. */
+/** Writes the manifests that must exist before k3s first starts. */
 export const setEarlyManifests: Rule = {
   independent: true,
   decide: (input) => {

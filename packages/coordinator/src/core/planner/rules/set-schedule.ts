@@ -9,7 +9,7 @@ import { placeOf } from '../servers/snapshot-servers.ts'
 import { wantedSchedules } from '../actions/wanted-schedules.ts'
 import { isReachable } from '../servers/facts.ts'
 
-/** While k3s comes up nothing is taken from it; who is away on its way up is waited for. */
+/** A server gets its schedule once k3s is up. One that went offline while starting is waited for. */
 const isTime = (input: PlanInput, server: Member): boolean =>
   hasClaim(input, server) &&
   isRunning(server) &&
@@ -25,8 +25,8 @@ const decideHost = (input: PlanInput, server: Member): HostDecision => {
 }
 
 /**
- * Servers that are up have the schedules of the spec, from the first minute on. Nothing waits for it: it only
- * writes a file. Until a cluster has gone to etcd it keeps those that it has.
+ * Gives each running server the spec's snapshot schedules. It only writes a file, so no other rule waits for
+ * it. A cluster that is migrating to etcd keeps its old schedules until then.
  */
 export const setSchedule: Rule = {
   independent: true,

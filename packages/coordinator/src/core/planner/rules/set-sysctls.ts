@@ -18,8 +18,8 @@ const decideHost = (input: PlanInput, member: Member): HostDecision => {
 }
 
 /**
- * Every member whose kubelet checks the kernel values has them, now and over a boot. Runs ahead: nothing
- * starts by it; after the binary, so that a host which cannot get k3s stays as it was.
+ * Sets and persists the sysctls on every member whose kubelet checks them. It starts nothing, and runs after
+ * the binary install so that a host that can't get k3s stays unchanged.
  */
 export const setSysctls: Rule = {
   independent: true,

@@ -8,7 +8,10 @@ import { type HostDecision, perMember } from './per-member.ts'
 const isSet = (input: PlanInput, member: Member): boolean =>
   member.own.vip.text === vipText(wantedVip(input, member))
 
-/** A server that the present ones don't know would hear none of them, and take the address while one has it. */
+/**
+ * A new server must wait until its peers know it. Otherwise it would hear none of them and take the address
+ * while another holds it.
+ */
 const isUnknown = (input: PlanInput, { own }: Member): boolean =>
   own.vip.text === null &&
   stayersOf(input, 'server').some((other) => other.own.vip.text !== null && !isSet(input, other))
@@ -26,8 +29,8 @@ const decideHost = (input: PlanInput, member: Member): HostDecision => {
 }
 
 /**
- * Every server has its part in keeping the shared address before k3s starts there: the first one whose API
- * answers takes it.
+ * Configures keepalived for the virtual IP on every server before k3s starts there. The first server whose
+ * API responds takes the address.
  */
 export const setVip: Rule = {
   independent: true,

@@ -12,7 +12,10 @@ import { takeAction, takerOf, type Taking } from '../actions/take-action.ts'
 import { snapshotBefore } from '../upgrade/way-back.ts'
 import { heldByWindow } from '../upgrade/window.ts'
 
-/** What was asked for counts until a server's restart: tokens are on its disk before that. */
+/**
+ * A requested rotation counts as pending until the server restarts, because the new tokens are on its disk
+ * before that.
+ */
 const underWay = (input: PlanInput, server: Member): Rotation | undefined => {
   const asked = input.requests.filter(isOfKind('rotate')).find(({ state }) => state === 'open')
   return asked !== undefined && needsRestart(input, server)
@@ -20,7 +23,7 @@ const underWay = (input: PlanInput, server: Member): Rotation | undefined => {
     : ROTATIONS.find((one) => ROTATION_KINDS[one].isBehind(input, server))
 }
 
-/** What has to be taken before the first server is restarted for a rotation. */
+/** Returns the snapshot needed before any server restarts for a rotation. */
 const owedForRotation = (input: PlanInput, server: Member): Taking | null => {
   const what = underWay(input, server)
   if (what === undefined) return null
@@ -30,7 +33,10 @@ const owedForRotation = (input: PlanInput, server: Member): Taking | null => {
   return isHeld(input, name) ? null : { name, why }
 }
 
-/** What has to be taken before a server is restarted: another k3s than now would write its datastore. */
+/**
+ * Returns the snapshot needed before a server restarts with another k3s version, which would write to its
+ * datastore.
+ */
 const owedForVersion = (input: PlanInput, server: Member): Taking | null => {
   const { binary, k3s } = server.own
   const [have, want] = [k3s?.runs, binary?.version]
@@ -49,20 +55,23 @@ const owedForVersion = (input: PlanInput, server: Member): Taking | null => {
 const owed = (input: PlanInput, server: Member): Taking | null =>
   owedForVersion(input, server) ?? owedForRotation(input, server)
 
-/** The server that gives it: the one that goes on, and on etcd another one where that has no vote. */
+/**
+ * Picks the server that takes the snapshot: the one about to restart, or on etcd another one if that isn't
+ * voting.
+ */
 const giverOf = (input: PlanInput, server: Member, { name }: Taking): Member | undefined =>
   takerOf(input, name) ??
   (!isOnEtcd(input) || server.membership === 'voter' ? server : snapshotServers(input)[0])
 
 /**
- * Takes a snapshot before the first server goes on with another version of k3s, or with other certificates:
- * the restart waits for it. It does not ask whether the API answers, since the new version may be the cure;
- * nor does it wait where no member of etcd votes. What waits for its window is copied when that opens.
+ * Takes a snapshot before any server restarts for an upgrade or rotation. It doesn't wait for the API, since
+ * the new version may be the fix, and is skipped if no etcd member votes. An upgrade with a window takes it
+ * when the window opens.
  */
 export const snapshotFirst: Rule = {
   independent: false,
   decide: (input) => {
-    // The data are those of a snapshot.
+    // During a restore, the data already comes from a snapshot.
     if (restoreOf(input) !== undefined) return { kind: 'done' }
     const servers = isOnEtcd(input) ? serversInTurn(input) : membersOf(input, 'server')
     const later = heldByWindow(input, servers)

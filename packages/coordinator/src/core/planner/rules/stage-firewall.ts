@@ -9,7 +9,7 @@ import { waitUnread } from '../waits/wait-unread.ts'
 import { waitDoubt } from '../waits/wait-witness.ts'
 import { isReachable } from '../servers/facts.ts'
 
-/** The key of an action holds all rules: it is made once for each set of them, not in every plan. */
+/** An action's key contains the whole ruleset, so it is built once per ruleset and not in every round. */
 const MADE = new WeakMap<Desired, Action>()
 
 const stage = (input: PlanInput, { id, name, own }: Member, wanted: Desired): Action => {
@@ -36,7 +36,7 @@ const decideHost = (input: PlanInput, member: Member): HostDecision => {
 }
 
 /**
- * True while an order for a trial, or for its end, is in flight: facts may tell that end before its order
+ * True while a stage or commit order is in flight. Facts may show that a trial has ended before its order
  * does.
  */
 const isOrdered = (input: PlanInput, { id }: Member): boolean =>
@@ -44,10 +44,7 @@ const isOrdered = (input: PlanInput, { id }: Member): boolean =>
     ({ key }) => key.startsWith(`firewall.stage@${id}#`) || key.startsWith(`firewall.commit@${id}#`),
   )
 
-/**
- * Of one role: who has the wanted rules for good, who is trying them, and who still needs them and can be
- * reached.
- */
+/** Groups one role's hosts by rollout status: confirmed, on trial, or still needing the rules. */
 const standing = (input: PlanInput, role: Member['role']) => {
   const members = stayersOf(input, role)
   const unread = members.filter(isUnread)
@@ -56,13 +53,13 @@ const standing = (input: PlanInput, role: Member['role']) => {
   )
   return {
     isProved: members.some((member) => isConfirmed(input, member)),
-    /** A host that had rules and cannot read them may be trying some. */
+    /** A host that had rules and can't read them may be in a trial. */
     isTrying: members.some(
       (member) =>
         (isUnread(member) && hasFirewall(member)) || isOnTrial(input, member) || isOrdered(input, member),
     ),
     unread,
-    /** Rules on trial that are no longer wanted: they are replaced before any other host's. */
+    /** Hosts that have outdated rules on trial. They are updated before any other host. */
     outdated: pending.filter(({ own }) => own.firewall.staged !== null),
     pending: pending.filter((member) => isReachable(input, member)),
     unreached: pending.filter((member) => !isReachable(input, member)),
@@ -70,8 +67,8 @@ const standing = (input: PlanInput, role: Member['role']) => {
 }
 
 /**
- * One agent first, then all of them; a server only once some host has proved the rules, and the next when
- * that one is confirmed.
+ * Tries the rules on one agent first, then on all agents. Servers follow one at a time, once some host has
+ * confirmed the rules.
  */
 const next = (input: PlanInput): readonly Member[] => {
   const [agents, servers] = [standing(input, 'agent'), standing(input, 'server')]
@@ -89,10 +86,7 @@ const next = (input: PlanInput): readonly Member[] => {
   ]
 }
 
-/**
- * Puts new rules of the firewall on trial, where the spec has one: on one host first, and never on two
- * servers at a time.
- */
+/** Starts a trial of new firewall rules: on one host first, and never on two servers at a time. */
 export const stageFirewall: Rule = {
   independent: true,
   decide: (input) =>

@@ -21,7 +21,9 @@ const hosts = names.map((name, at) => buildHost({ name, ip: `10.0.0.${String(11 
 const spec = buildSpec({ servers: { names: ['one'] }, agents: { names: ['w1', 'w2'] } })
 const whole = settledInput(buildInput({ hosts, spec }).input)
 
-/** As after an upgrade was put in place: whoever ran before still runs the older version. */
+/**
+ * Builds a cluster in mid-upgrade: the new binary is installed, but existing hosts still run the old version.
+ */
 const upgrading = (): PlanInput => {
   const older = (name: string): Partial<HostFacts> => {
     const { k3s } = whole.view.hosts[hostIdOf(name)]?.own ?? {}

@@ -16,13 +16,13 @@ const isUp = (member: Member): boolean =>
   member.own.k3s?.state === 'active' &&
   (member.heard.node === 'ready' || member.heard.node === 'cordoned')
 
-/** Its Node is known, and it has what it is to run with: it is only away. */
+/** True if the agent's Node exists and its config is current, and it is merely offline. */
 const lacksNothing = (input: PlanInput, agent: Member): boolean =>
   (agent.heard.node ?? 'absent') !== 'absent' && isAway(input, agent)
 
 /**
- * Restarts take turns, so that most agents go on working, and a host that is stuck keeps its turn. An agent
- * that is down has nothing to lose, and waits only for its servers; for another version it takes its turn.
+ * Restarts go in batches so that most agents keep working, and a stuck host blocks the rest. An agent that is
+ * down has nothing to lose, so it waits only for its servers, unless it is being upgraded.
  */
 const cannotWait = (input: PlanInput, agent: Member): boolean =>
   (agent.own.k3s?.state === 'stopped' || agent.own.k3s?.state === 'failed') &&
@@ -48,8 +48,8 @@ const decideHost = (input: PlanInput, agent: Member): HostDecision => {
 }
 
 /**
- * Agents are started once the API answers, in any order; one that is late or away does not hold back the
- * others. The first time that is once it answers at the shared address too, where there is one.
+ * Starts agents in any order once the API is up, and a slow or offline agent doesn't delay the others. A
+ * first start also waits for the virtual IP, if there is one.
  */
 export const startAgents: Rule = {
   independent: true,

@@ -9,8 +9,8 @@ import { needsRestart, startAction } from '../actions/start-action.ts'
 import { waitApi, waitClaim, waitMember, waitNode, waitPrepared, waitReach } from '../waits/wait.ts'
 
 /**
- * Every planned server must have confirmed its claim before anything is initialised; who is added later
- * confirms before it joins.
+ * Every planned server must confirm its claim before the cluster is initialized. Servers added later confirm
+ * before they join.
  */
 const waitClaims = (input: PlanInput, seed: Member): readonly Wait[] =>
   (seed.membership !== 'none' ? [seed] : stayersOf(input, 'server')).flatMap((server) => {
@@ -25,7 +25,7 @@ const waitUp = (input: PlanInput, seed: Member): readonly Wait[] => {
   return seed.heard.node === 'ready' || seed.heard.node === 'cordoned' ? [] : [waitNode(seed)]
 }
 
-/** Beside other members the seed is one of them: it is started, and waited for, as they are. */
+/** Once there are other etcd members, the first server is started and awaited like any of them. */
 const isOneOfMany = (input: PlanInput, seed: Member): boolean =>
   isOnEtcd(input) && seed.membership !== 'none' && startedServers(input).length > 1
 
@@ -41,8 +41,8 @@ const decide = (input: PlanInput, seed: Member): RuleResult => {
 }
 
 /**
- * The seed alone initialises, once every planned server has confirmed its claim; then its API is awaited, and
- * its Node, or on etcd its vote.
+ * Initializes the cluster on the first server, once every planned server has confirmed its claim. Then waits
+ * for its API and its Node, or its vote on etcd.
  */
 export const startFirstServer: Rule = {
   independent: false,

@@ -18,7 +18,7 @@ import { snapshotServers } from '../servers/snapshot-servers.ts'
 import { takeAction, type Taking } from '../actions/take-action.ts'
 import { waitApi, waitMember, waitReach } from '../waits/wait.ts'
 
-/** What is taken of which server; null: of none just now. */
+/** A snapshot to take and the server to take it on, or null if no server can right now. */
 type Wanted = { readonly taking: Taking; readonly server: Member | null }
 
 const takingOf = ({ id, askedBy }: Request): Taking => ({
@@ -27,7 +27,7 @@ const takingOf = ({ id, askedBy }: Request): Taking => ({
   request: id,
 })
 
-/** What persons asked for, each of the best server that has not failed at it. */
+/** Returns the snapshots that users requested, each on the best server that hasn't failed to take it. */
 const asked = (input: PlanInput): readonly Wanted[] =>
   input.requests.flatMap((request) => {
     if (request.kind !== 'snapshot' || request.state !== 'open') return []
@@ -39,8 +39,8 @@ const asked = (input: PlanInput): readonly Wanted[] =>
   })
 
 /**
- * The snapshot before is set aside with its data: the restored cluster gets one of its own, which counts what
- * came back.
+ * Earlier snapshots are set aside with the old data, so a restored cluster takes a new one, which also counts
+ * the restored objects.
  */
 const afterRestore = (input: PlanInput): readonly Wanted[] => {
   const seed = seedOf(input)
@@ -57,8 +57,7 @@ const afterRestore = (input: PlanInput): readonly Wanted[] => {
 }
 
 /**
- * What keeps a snapshot from being taken: whoever is to take it cannot be reached, or the API does not
- * answer, or no member votes.
+ * Returns the wait that blocks a snapshot: its server is unreachable, the API is down, or no member votes.
  */
 const waitFor = (input: PlanInput, { server }: Wanted): Wait | null => {
   const awaited = server ?? serversInTurn(input)[0]
@@ -80,10 +79,7 @@ const decide = (input: PlanInput, wanted: readonly Wanted[]): ReturnType<Rule['d
   return ruleResult(actions, [...waits.values()])
 }
 
-/**
- * Takes the snapshots that persons asked for, and the first one of a cluster that was restored; on SQLite
- * once the API answers.
- */
+/** Takes requested snapshots, and the first snapshot after a restore. On SQLite it waits for the API. */
 export const takeSnapshots: Rule = {
   independent: true,
   decide: (input) => decide(input, [...asked(input), ...afterRestore(input)]),

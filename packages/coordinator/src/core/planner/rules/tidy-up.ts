@@ -7,17 +7,20 @@ import { waitApi, waitReach } from '../waits/wait.ts'
 import type { HostDecision } from './per-member.ts'
 import { unguard } from './remove-firewall.ts'
 
-/** True while those that vote list the member of a host. */
+/** True while the voting servers list this host as an etcd member. */
 export const isListed = ({ heard: { listed = 'none' } }: Member): boolean => listed !== 'none'
 
-/** What another host carries out, once that one can be reached. */
+/** Returns the decision if the server that executes it is reachable and the API is up, otherwise a wait. */
 export const elsewhere = ({ input, by }: Leave, decision: HostDecision): HostDecision => {
   const unreached = waitReach(input, by)
   if (unreached !== null) return { wait: unreached }
   return isApiUp(input) ? decision : { wait: waitApi(by) }
 }
 
-/** Whether a leaver has a Node is for the API to say: what its own host does tells how the Node will be. */
+/**
+ * Waits for the API to show whether a leaving host has a Node. The Node's status is predicted from the host's
+ * own k3s state.
+ */
 export const waitSeen = ({ by, leaver }: Leave): Wait => {
   const wait = waitApi(by)
   const { state } = leaver.own.k3s ?? {}
@@ -26,7 +29,10 @@ export const waitSeen = ({ by, leaver }: Leave): Wait => {
   return wait.assume.cluster === undefined ? wait : { ...wait, assume: { ...wait.assume, hosts } }
 }
 
-/** What is left of a host in the cluster after its k3s is off, and its firewall last. */
+/**
+ * Removes what remains of a host after its k3s is uninstalled: its Node, its etcd member, and finally its
+ * firewall.
+ */
 export const tidyUp = (leave: Leave): HostDecision => {
   const { input, leaver } = leave
   const { name, heard } = leaver

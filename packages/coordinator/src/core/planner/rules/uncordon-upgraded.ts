@@ -8,7 +8,7 @@ import { drainOf, isStarting } from '../servers/under-way.ts'
 import { waitApi } from '../waits/wait.ts'
 import { ruleResult } from './rule-result.ts'
 
-/** True once the host has had its upgrade, or nobody is at it any more. */
+/** True once a drained host is upgraded, or no run is active any more. */
 const isOver = (input: PlanInput, member: Member): boolean => {
   if (member.heard.drained !== true || drainOf(input, member.id) !== undefined) return false
   if (input.isIdle === true) return true
@@ -16,8 +16,8 @@ const isOver = (input: PlanInput, member: Member): boolean => {
 }
 
 /**
- * Whom Drover drained for an upgrade accepts pods again: once k3s is up there, or when the run is over for
- * whatever reason. What a person has cordoned stays so.
+ * Uncordons the hosts that Drover drained for an upgrade, once k3s is up or the run has ended for any reason.
+ * Nodes that a user cordoned stay cordoned.
  */
 export const uncordonUpgraded: Rule = {
   independent: true,

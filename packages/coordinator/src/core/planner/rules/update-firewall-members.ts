@@ -16,7 +16,7 @@ const decideHost = (input: PlanInput, member: Member): HostDecision => {
   }
 }
 
-/** Lets new members in and old ones out, by address, where the rules themselves are as they should be. */
+/** Updates the member addresses in firewalls whose rules are already current. */
 export const updateFirewallMembers: Rule = {
   independent: true,
   decide: (input) => perMember(input, membersOf(input), (member) => decideHost(input, member)),

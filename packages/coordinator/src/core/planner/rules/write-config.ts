@@ -20,9 +20,9 @@ import { isSnapshotInPlace } from '../requests.ts'
 import { hasHeld } from '../rotations/held.ts'
 
 /**
- * On etcd nobody promises a new incarnation with the data of an older one once the seed has put a snapshot in
- * the place of its own. Where a restore was given up before that, all go on with what they have, the seed
- * last: its promise says that it is done.
+ * On etcd, a server with old data must not claim the new incarnation once the first server has restored the
+ * snapshot. If a restore is abandoned before that, all servers keep their data and the first server claims
+ * last, because its claim marks the restore as done.
  */
 const isTooEarly = (input: PlanInput, member: Member): boolean => {
   if (isSnapshotInPlace(input)) return isOlder(input, member)
@@ -62,8 +62,8 @@ const whyConfig = (input: PlanInput, member: Member, config: K3sConfig): Said =>
 }
 
 /**
- * Every member has its settings, token files, unit and claim on disk. Runs ahead, since nothing starts by it,
- * but after the binary: where that turns out to be the wrong file, the host is as it was.
+ * Writes every member's config, token files, unit and claim. It starts nothing, and runs after the binary
+ * install so that a bad download leaves the host unchanged.
  */
 export const writeConfig: Rule = {
   independent: true,

@@ -13,7 +13,7 @@ const hosts = ['one', 'w1', 'w2'].map((name, at) => buildHost({ name, ip: `10.0.
 const spec = buildSpec({ agents: { names: ['w1', 'w2'] } })
 const whole = settledInput(buildInput({ hosts, spec }).input)
 
-/** Hosts fell silent at the beginning, and so many seconds have gone by. */
+/** Builds the input `seconds` after the given hosts went offline. */
 const after = (seconds: number, ...silent: readonly HostId[]): PlanInput =>
   withOffline(
     { ...withFacts({ ...whole, now: seconds * 1000 }, { [ONE]: {}, [W1]: {}, [W2]: {} }) },

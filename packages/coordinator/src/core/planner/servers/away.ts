@@ -4,14 +4,14 @@ import { isLeaving, type Member, membersOf } from './members.ts'
 import { isGivenUp } from './membership.ts'
 import { isStarting } from './under-way.ts'
 
-/** Where no server is heard either, the fault may lie with the coordinator. */
+/** If no server is reachable either, the fault may be on the coordinator's side. */
 const isAnyoneHeard = (input: PlanInput): boolean =>
   membersOf(input, 'server').some((server) => isReachable(input, server))
 
 /**
- * True for an agent of the cluster that has been silent for a while: what it is to get can come later, and
- * the others go on without it. One that fell silent while k3s was being started there is waited for: that may
- * be what silenced it, and would silence the next one too.
+ * True for a joined agent that has been offline for a while, so a run continues without it. An agent that
+ * went offline while k3s was starting is waited for, because the start may be the cause and would hit the
+ * next host too.
  */
 export const isAway = (input: PlanInput, member: Member): boolean => {
   const { id, role, clone, own } = member

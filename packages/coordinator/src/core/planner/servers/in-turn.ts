@@ -2,8 +2,8 @@ import { byName, type HostId, type PlanInput } from '@drover/protocol'
 import { isLeaving, type Member, membersOf } from './members.ts'
 
 /**
- * The order in which servers join: as the spec names them, else by name; what is stored of settled choices
- * keeps no order.
+ * Compares servers by join order: as the spec lists them, otherwise by name. The stored resolved config has
+ * no order.
  */
 export const byTurn =
   ({ spec }: Pick<PlanInput, 'spec'>) =>
@@ -12,21 +12,20 @@ export const byTurn =
     return turn(a) - turn(b) || byName(a.name, b.name)
   }
 
-/** All servers, in the order in which they join. */
 export const serversInTurn = (input: PlanInput): readonly Member[] =>
   membersOf(input, 'server').toSorted(byTurn(input))
 
-/** The servers that have a part in the cluster's data, or are about to. */
+/** Returns the servers that hold cluster data or are joining. */
 export const startedServers = (input: PlanInput): readonly Member[] =>
   serversInTurn(input).filter(({ membership }) => membership !== 'none')
 
-/** The started servers beside one that do not vote. */
+/** Returns the started servers, other than this one, that aren't voting. */
 export const votelessBeside = (input: PlanInput, id: HostId): readonly Member[] =>
   startedServers(input).filter((server) => server.id !== id && server.membership !== 'voter')
 
 /**
- * Who changes the member of another server: the first server, or another one that votes and stays. Its own
- * etcd has to answer, since that is asked to do it.
+ * Picks the server that promotes or removes another's etcd member: the first server, or another remaining
+ * voter. Its own etcd must be responding, because it makes the change.
  */
 export const promoterOf = (input: PlanInput, joiner: HostId): Member | undefined => {
   const able = startedServers(input).filter(

@@ -1,6 +1,6 @@
 import type { Member } from './members.ts'
 
-/** True while something of the cluster, or a binary of ours, is on the host. */
+/** True if the host still has anything of this cluster, or a k3s binary that Drover installed. */
 export const holdsAnything = ({ own }: Member, cluster: string): boolean =>
   own.claim === null || own.claim.cluster === cluster
     ? [own.k3s, own.config, own.claim, own.binary].some((fact) => fact !== null) ||
@@ -8,8 +8,8 @@ export const holdsAnything = ({ own }: Member, cluster: string): boolean =>
     : false
 
 /**
- * True while firewall rules of ours are on the host, for good or on trial, or their files are and nobody can
- * read the rules.
+ * True if the host has Drover's firewall rules, confirmed or on trial, or has their files but can't read the
+ * rules.
  */
 export const hasFirewall = ({ own: { firewall } }: Member): boolean =>
   firewall.active !== null || firewall.staged !== null || firewall.unread?.traces === true

@@ -13,7 +13,7 @@ const roleOf = (lost: NonNullable<Settled['lost']>, id: HostId): readonly (reado
   return role === undefined ? [] : [[id, role]]
 }
 
-/** Nobody asks for one that is lost: the settled choices that hold for those that have come back. */
+/** Adds the lost hosts that have come back to the resolved config, as leaving members. */
 const withReturned = (settled: Settled, back: readonly HostId[]): Settled => {
   const { lost = {}, leaving = [], roles } = settled
   if (back.every((id) => leaving.includes(id))) return settled
@@ -24,14 +24,14 @@ const withReturned = (settled: Settled, back: readonly HostId[]): Settled => {
   }
 }
 
-/** Whoever deletes a cluster means all that is left of it. */
+/** Deleting a cluster also removes it from spared hosts. */
 const isDeleted = ({ requests }: PlanInput): boolean =>
   requests.some(({ kind, state }) => kind === 'delete-cluster' && (state === 'open' || state === 'done'))
 
 /**
- * What is planned on where hosts are gone for good: one that is away holds nothing that could be waited for,
- * and one that has come back leaves like any other, however long ago it was taken out. Whoever was given to
- * another cluster since is that one's alone, and one that is spared counts as away until the cluster goes.
+ * Adjusts the input for permanently lost hosts. An offline one is treated as bare, so nothing waits for it,
+ * and one that came back leaves like any member. A host now in another cluster is ignored, and one spared for
+ * its volumes counts as offline until the cluster is deleted.
  */
 export const withLostHosts = (input: PlanInput): PlanInput => {
   const { settled, view } = input

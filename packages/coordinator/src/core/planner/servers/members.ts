@@ -1,32 +1,29 @@
 import type { HostId, HostView, PlanInput, Role } from '@drover/protocol'
 import { type Membership, membershipOf } from './membership.ts'
 
-/** A host of the cluster with its part in it. */
+/** A cluster's host, with its role and etcd membership. */
 export type Member = HostView & {
   readonly id: HostId
   readonly role: Role
-  /** Of a server; an agent holds none of the cluster's data. */
+  /** Always `none` for an agent, which holds no cluster data. */
   readonly membership: Membership
 }
 
-/** Each rule asks for them, so that they are put together once for an input; nothing of it is ever changed. */
+/** Every rule needs the members, and the input is immutable, so they are built once per input. */
 const KNOWN = new WeakMap<PlanInput, readonly Member[]>()
 
-/**
- * The settled hosts that are in the view, in the order in which they were settled; of one role where it is
- * given.
- */
+/** Returns the resolved hosts that are in the view, in resolved order, optionally for one role. */
 export const membersOf = (input: PlanInput, only?: Role): readonly Member[] => {
   const all = KNOWN.get(input) ?? readMembers(input)
   KNOWN.set(input, all)
   return only === undefined ? all : all.filter(({ role }) => role === only)
 }
 
-/** True for a member that the spec no longer means. */
+/** True for a member that is no longer in the spec and is being removed. */
 export const isLeaving = ({ settled }: Pick<PlanInput, 'settled'>, id: HostId): boolean =>
   settled.leaving?.includes(id) === true
 
-/** The members that stay; of one role where it is given. */
+/** Returns the members that aren't leaving, optionally for one role. */
 export const stayersOf = (input: PlanInput, only?: Role): readonly Member[] =>
   input.settled.leaving === undefined
     ? membersOf(input, only)
@@ -40,6 +37,6 @@ const readMembers = (input: PlanInput): readonly Member[] =>
     return host === undefined ? [] : [{ ...host, id, role, membership }]
   })
 
-/** The host that alone may initialise; undefined where the view lacks it. */
+/** Returns the only server that may initialize the cluster, or undefined if it isn't in the view. */
 export const seedOf = (input: PlanInput): Member | undefined =>
   membersOf(input, 'server').find((member) => member.id === input.settled.seed)

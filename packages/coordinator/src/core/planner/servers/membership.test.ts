@@ -32,7 +32,10 @@ const order: OpenOrder = {
   endedAt: null,
 }
 
-/** The cluster with other facts of its second server, which is away for so many ms (0: it is there). */
+/**
+ * Builds the cluster with other facts for its second server, which has been offline for `offlineMs` (0 means
+ * online).
+ */
 const seen = (facts: Partial<HostFacts>, awayMs = 0, open: readonly OpenOrder[] = []): PlanInput => {
   const input = withFacts(whole, { [TWO]: facts })
   const host = input.view.hosts[TWO]
@@ -45,7 +48,7 @@ const seen = (facts: Partial<HostFacts>, awayMs = 0, open: readonly OpenOrder[] 
   }
 }
 
-/** The same where the second server leaves the cluster. */
+/** Builds the cluster with other facts for its second server, which is leaving. */
 const leaving = (facts: Partial<HostFacts>): PlanInput => {
   const input = seen(facts)
   return { ...input, settled: { ...input.settled, leaving: [TWO] } }

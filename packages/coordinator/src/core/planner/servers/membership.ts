@@ -1,40 +1,40 @@
 import { type HostId, type HostView, type PlanInput, STALE_AFTER, votes } from '@drover/protocol'
 
-/** Where a server stands among those that hold the cluster's data. */
+/** A server's status in the cluster's datastore. */
 export type Membership =
-  /** It holds none of the data and is not on its way in: it joins in its turn. */
+  /** The server holds no data and hasn't started joining. */
   | 'none'
-  /** It is on its way in: k3s comes up there for the first time, or its learner has no vote yet. */
+  /** The server is joining: k3s is starting for the first time, or its learner isn't promoted yet. */
   | 'joining'
-  /**
-   * It left a learner behind that nobody brings to a vote any more; while that is listed, nobody else can
-   * join.
-   */
+  /** The server left a stuck learner. No other server can join until that is removed. */
   | 'lost'
-  /** It holds the data, and its k3s does not run. */
+  /** The server holds data, but its k3s isn't running. */
   | 'stopped'
-  /** It votes: it says so itself or, while it comes up for the first time, another member does. */
+  /** The server votes, by its own report or, during its first start, by another member's. */
   | 'voter'
-  /** It holds the data, and nobody says that it votes now. */
+  /** The server holds data, but there is no current report that it votes. */
   | 'silent'
 
-/** What of the planner's input a membership is read from. */
+/** The part of the planner input that determines a server's membership. */
 export type Sight = Pick<PlanInput, 'now' | 'isPaced' | 'settled' | 'view' | 'open'>
 
-/** How long a host that joins may be away, in ms: it may only have lost a connection. */
+/** How long a host may be offline before the planner stops waiting. It may only have lost its connection. */
 const PATIENCE_MS = 60_000
 
-/** True once a host has been away for so long that nobody waits for what it began. */
+/** True once a host has been offline so long that its work in progress is no longer awaited. */
 export const isGivenUp = ({ now }: Pick<Sight, 'now'>, { online }: HostView): boolean =>
   !online.value && now - online.seenAt >= PATIENCE_MS
 
-/** What is older says nothing of a vote; while a run changes members, each tells four times a second. */
+/**
+ * An older report proves nothing about a vote. While a run changes members, each one reports four times a
+ * second.
+ */
 const isYoung = ({ now, isPaced }: Sight, { seenAt }: HostView): boolean =>
   seenAt !== null && now - seenAt <= (isPaced ? STALE_AFTER.etcd : STALE_AFTER.host)
 
 /**
- * False for a server that lives in an earlier incarnation than the first server: it votes in another cluster,
- * if it does.
+ * False for a server in an earlier incarnation than the first server. If it votes, it votes in another
+ * cluster.
  */
 const isOfThisLife = ({ view, settled: { seed, incarnation } }: Sight, { own }: HostView): boolean => {
   const life = Math.min(incarnation, view.hosts[seed]?.own.claim?.incarnation ?? incarnation)
@@ -44,7 +44,9 @@ const isOfThisLife = ({ view, settled: { seed, incarnation } }: Sight, { own }: 
 const isRunning = ({ own: { k3s } }: HostView): boolean =>
   k3s !== null && (k3s.state === 'starting' || k3s.state === 'active')
 
-/** By its own word; on SQLite the one server decides alone while its k3s is up. */
+/**
+ * True if the server's own report shows that it votes. On SQLite, the single server votes whenever k3s is up.
+ */
 const saysItVotes = (sight: Sight, host: HostView): boolean => {
   const { k3s, etcd } = host.own
   const datastore = k3s?.datastore ?? (sight.settled.etcd === undefined ? 'sqlite' : 'etcd')
@@ -53,23 +55,23 @@ const saysItVotes = (sight: Sight, host: HostView): boolean => {
   return isHeard && isVoting && isRunning(host) && isOfThisLife(sight, host)
 }
 
-/** By another's word: a new member's own etcd may take a dozen seconds more to answer than to vote. */
+/**
+ * True if another member lists a new server as a voter. The new server's own etcd may take a dozen seconds
+ * longer to respond.
+ */
 const isSaidToVote = ({ online, own: { k3s, etcd }, heard }: HostView): boolean =>
   online.value && k3s?.state === 'starting' && !k3s.wasActive && etcd === 'none' && heard.listed === 'voter'
 
-/**
- * True for a joiner that will not go on: it has been away for long, or is there and has nothing of k3s any
- * more.
- */
+/** True for a joiner that won't finish: it has been offline too long, or no longer has k3s. */
 const isLost = (sight: Sight, host: HostView): boolean =>
   host.online.value ? host.own.k3s === null : isGivenUp(sight, host)
 
-/** What those that vote do not list is no member, unless it is only just being started. */
+/** A server that the voters don't list isn't a member, unless it is just being started. */
 const isBeingStarted = ({ open }: Sight, id: HostId, host: HostView): boolean =>
   host.heard.listed === undefined ||
   (host.online.value && open.some((order) => order.host === id && order.key.startsWith('k3s.start@')))
 
-/** Of a server whose k3s has never been up in this incarnation. */
+/** Returns the membership of a server whose k3s has never been up in this incarnation. */
 const ofNewcomer = (sight: Sight, id: HostId, host: HostView): Membership => {
   const { own, heard } = host
   if (heard.listed === 'learner' && own.etcd !== 'unhealthy') return isLost(sight, host) ? 'lost' : 'joining'
@@ -79,8 +81,8 @@ const ofNewcomer = (sight: Sight, id: HostId, host: HostView): Membership => {
 }
 
 /**
- * Of a server whose k3s has been up: a learner has no vote by its own word or, while it gives none, by that
- * of others.
+ * Returns the membership of a server whose k3s has been up. It is a learner by its own report or, if it has
+ * none, by the other members'.
  */
 const ofMember = (host: HostView): Membership => {
   const { own, heard } = host
@@ -88,11 +90,11 @@ const ofMember = (host: HostView): Membership => {
   return own.etcd === 'learner' || (own.etcd === 'none' && heard.listed === 'learner') ? 'joining' : 'silent'
 }
 
-/** A server that leaves, and that etcd has let go of: its k3s may run on, and nobody waits for its vote. */
+/** True for a leaving server that etcd has removed. Its k3s may still run, but its vote isn't awaited. */
 const isOut = ({ settled: { leaving = [] } }: Sight, id: HostId, { heard }: HostView): boolean =>
   heard.listed === 'none' && leaving.includes(id)
 
-/** The membership of a server, by all that is known of it. */
+/** Determines a server's membership from its own report and those of the other members. */
 export const membershipOf = (sight: Sight, id: HostId): Membership => {
   const host = sight.view.hosts[id]
   if (host === undefined || isOut(sight, id, host)) return 'none'

@@ -4,8 +4,8 @@ const isMember = ({ own, heard }: HostView): boolean =>
   own.k3s?.datastore === 'etcd' || (heard.listed ?? 'none') !== 'none'
 
 /**
- * The address at which etcd knows a server, or its data does, while another one is settled for it; null for
- * every other host.
+ * Returns a server's old address if etcd or its data still uses it while the resolved config has a new one.
+ * Null otherwise.
  */
 export const movedFrom = (
   { settled }: Pick<PlanInput, 'settled'>,

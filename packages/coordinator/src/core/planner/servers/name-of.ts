@@ -1,4 +1,4 @@
 import type { HostId, PlanInput } from '@drover/protocol'
 
-/** A host's name for people; its id where it is not in the view. */
+/** Returns a host's display name, or its ID if it isn't in the view. */
 export const nameOf = ({ view }: Pick<PlanInput, 'view'>, id: HostId): string => view.hosts[id]?.name ?? id

@@ -4,8 +4,7 @@ import { type Member, membersOf, seedOf } from './members.ts'
 import { isReachable } from './facts.ts'
 
 /**
- * True for a server beside the seed whose etcd data, if it has any, are of an earlier incarnation than the
- * cluster's.
+ * True for a server, other than the first, whose claim and any etcd data belong to an earlier incarnation.
  */
 export const isOlder = (input: PlanInput, { id, role, own: { claim } }: Member): boolean =>
   isOnEtcd(input) &&
@@ -15,26 +14,25 @@ export const isOlder = (input: PlanInput, { id, role, own: { claim } }: Member):
   claim.cluster === input.spec.cluster &&
   claim.incarnation < input.settled.incarnation
 
-/** Those servers. */
+/** Returns the servers that still belong to an earlier incarnation. */
 export const olderServers = (input: PlanInput): readonly Member[] =>
   membersOf(input, 'server').filter((server) => isOlder(input, server))
 
 /**
- * Once the seed has been started in the new incarnation those that come back are late: each of them joins it
- * in its turn.
+ * True once the first server has started in the new incarnation. Servers that return after that join it one
+ * by one.
  */
 export const isGoingOn = (input: PlanInput): boolean => {
   const seed = seedOf(input)
   return seed !== undefined && seed.membership !== 'none' && seed.membership !== 'stopped'
 }
 
-/** The servers that a person has said to be off for good. */
+/** Returns the servers that the operator declared permanently offline in a restore request. */
 export const leftOut = (request: RequestOf<'restore'> | undefined): ReadonlySet<HostId> =>
   new Set(request?.params.without)
 
 /**
- * Members of the incarnation before that cannot be reached, and what they could do: as many as its quorum go
- * on without the others.
+ * The unreachable members of the previous incarnation, and whether they could form its quorum on their own.
  */
 export type Absent = {
   readonly away: readonly Member[]
@@ -44,8 +42,8 @@ export type Absent = {
 }
 
 /**
- * The servers that are away with data of the incarnation before, but for those that a person has said to be
- * off for good.
+ * Returns the unreachable servers that have data of the previous incarnation, except those declared
+ * permanently offline.
  */
 export const absentOlder = (input: PlanInput, request: RequestOf<'restore'> | undefined): Absent => {
   const left = leftOut(request)

@@ -19,7 +19,7 @@ const bare = buildInput({ hosts, spec }).input
 const settled = settledInput(bare)
 const url = (last: number): string => `https://10.0.0.${String(last)}:6443`
 
-/** As it is before k3s has run there, with settings that name a server. */
+/** Builds the facts of a host on which k3s hasn't run yet, with a join URL in its config. */
 const prepared = (id: HostId, server: string): Partial<HostFacts> => ({
   k3s: { role: 'server', state: 'stopped', wasActive: false, current: false, incarnation: 1 },
   etcd: 'none',

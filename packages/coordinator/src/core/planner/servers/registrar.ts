@@ -5,10 +5,10 @@ import { serversInTurn } from './in-turn.ts'
 import { isLeaving } from './members.ts'
 import { membershipOf } from './membership.ts'
 
-/** A server that stays and that others can find the cluster by. */
+/** A remaining server that other hosts can join through. */
 type Door = { readonly id: HostId; readonly url: string; readonly votes: boolean }
 
-/** Each host asks for them, so that they are put together once for an input; the seed comes first. */
+/** Every host needs the candidates, so they are built once per input. The first server comes first. */
 const KNOWN = new WeakMap<PlanInput, readonly Door[]>()
 
 const readDoors = (input: PlanInput): readonly Door[] => {
@@ -27,7 +27,7 @@ const doorsBeside = (input: PlanInput, id: HostId): readonly Door[] => {
   return all.filter((door) => door.id !== id)
 }
 
-/** True once k3s has begun on a host in this incarnation: then its settings stay what they are. */
+/** True once k3s has been started on a host in this incarnation. Its join URL then stays the same. */
 const hasBegun = (input: PlanInput, id: HostId): boolean => {
   if (input.settled.roles[id] === 'server') return membershipOf(input, id) !== 'none'
   const k3s = input.view.hosts[id]?.own.k3s ?? null
@@ -39,8 +39,8 @@ const namedBy = ({ view }: PlanInput, id: HostId): string | null =>
   serverIn(view.hosts[id]?.own.config?.text ?? '')
 
 /**
- * The server that a host's settings name already, as long as it is one of the cluster: for good once k3s has
- * run on the host, before that while it votes.
+ * Returns the server that a host's config already names, if it is still in the cluster. Before k3s has run on
+ * the host, that server must also be voting.
  */
 const presentOf = (input: PlanInput, id: HostId, doors: readonly Door[]): Door | undefined => {
   const named = namedBy(input, id)
@@ -49,10 +49,9 @@ const presentOf = (input: PlanInput, id: HostId, doors: readonly Door[]): Door |
 }
 
 /**
- * The server by which a host joins, and by which it finds its cluster again should its data ever be lost.
- * Whoever has joined keeps it, however it fares; a new host takes the seed, or where that does not vote the
- * first server that does. The seed itself names another server as soon as one votes; null until then: it
- * makes the cluster.
+ * Returns the server that a host joins through, and rejoins through if it loses its data. A joined host keeps
+ * its server, and a new one uses the first server, or the next voter if that isn't voting. The first server
+ * gets null until another server votes.
  */
 export const registrarOf = (input: PlanInput, id: HostId): HostId | null => {
   const { seed } = input.settled
@@ -63,8 +62,8 @@ export const registrarOf = (input: PlanInput, id: HostId): HostId | null => {
 }
 
 /**
- * The address that the servers share, for an agent that joins by it: a new one, which keeps it. Null for
- * servers, which have to find each other without a quorum, and for agents that were there before it.
+ * Returns the virtual IP if an agent joins through it, which new agents do permanently. Null for older
+ * agents, and for servers, which must find each other without quorum.
  */
 export const sharedDoorOf = (input: PlanInput, id: HostId): string | null => {
   const { vip } = input.spec

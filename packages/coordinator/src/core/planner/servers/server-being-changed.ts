@@ -1,19 +1,19 @@
 import type { Action, HostId, OpenOrder, PlanInput } from '@drover/protocol'
 import { isGivenUp, membershipOf } from './membership.ts'
 
-/** The server that an action or an order changes; null where it changes none. */
+/** Returns the server that an action or order changes, or null if it changes none. */
 export const changedServer = (
   { settled }: Pick<PlanInput, 'settled'>,
   { change }: Pick<Action, 'change'>,
 ): HostId | null => (change !== null && settled.roles[change] === 'server' ? change : null)
 
-/** Changes by which a member goes: its vote does not tell that they are over. */
+/** Orders that remove a member. The member's vote doesn't show that they have finished. */
 const TAKES_OUT = /^(?:etcd\.remove|node\.delete)@/
 
 /**
- * A join is over as soon as the new member votes, although its orders are still open, or once its host has
- * been away for a while and never became a member. One whose k3s was up before only restarts: it votes until
- * that has begun, so its order says when it is over.
+ * A join is over once the new member votes, even with open orders, or once its host has been offline for a
+ * while without joining. A restarting server keeps voting until it stops, so only its order shows when it is
+ * done.
  */
 const isJoinOver = (input: PlanInput, { key, class: stepClass }: OpenOrder, server: HostId): boolean => {
   const host = input.view.hosts[server]
@@ -24,10 +24,13 @@ const isJoinOver = (input: PlanInput, { key, class: stepClass }: OpenOrder, serv
   return membership === 'none' && host.heard.listed === 'none' && isGivenUp(input, host)
 }
 
-/** A server that an order in flight changes; `isJoining`: start and promotion of a joiner are one change. */
+/**
+ * A server that an order in flight changes. `isJoining` means that its start and promotion count as one
+ * change.
+ */
 export type BeingChanged = { readonly server: HostId; readonly isJoining: boolean }
 
-/** The server that is being changed now, or null. Until that has ended no other one is. */
+/** Returns the server that is being changed now, or null. No other server may change until it is done. */
 export const serverBeingChanged = (input: PlanInput): BeingChanged | null => {
   for (const order of input.open) {
     const server = changedServer(input, order)

@@ -4,9 +4,8 @@ import { serversInTurn } from './in-turn.ts'
 import { isLeaving, type Member, seedOf } from './members.ts'
 
 /**
- * The servers of which a snapshot can be taken now, the best first. On SQLite that is the seed, whether or
- * not it can be reached; on etcd each one that votes, and the one that leads the others last: it has the most
- * to do.
+ * Returns the servers that can take a snapshot now, best first. On SQLite that is the first server, reachable
+ * or not. On etcd it is every voter, with the leader last because it is the busiest.
  */
 export const snapshotServers = (input: PlanInput): readonly Member[] => {
   const seed = seedOf(input)
@@ -16,7 +15,7 @@ export const snapshotServers = (input: PlanInput): readonly Member[] => {
   return [...able.filter(({ id }) => id !== leader), ...able.filter(({ id }) => id === leader)]
 }
 
-/** A server's place among those of its cluster that stay, from 0, in the order in which they join. */
+/** Returns a server's zero-based index among the remaining servers, in join order. */
 export const placeOf = (input: PlanInput, id: HostId): number =>
   Math.max(
     0,

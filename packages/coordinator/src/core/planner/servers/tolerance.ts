@@ -2,22 +2,19 @@ import { type HostId, type PlanInput, quorumOf } from '@drover/protocol'
 import type { Membership } from './membership.ts'
 import { type Member, membersOf } from './members.ts'
 
-/**
- * How many servers run, how many of them vote, and how many of those may be lost before the API stops
- * answering.
- */
+/** How many servers run, how many vote, and how many may fail before the API goes down. */
 export type Tolerance = { readonly members: number; readonly voters: number; readonly tolerates: number }
 
-/** A server that holds the data counts for the quorum also while it is down, and for as long as etcd lists it. */
+/** A server that holds data counts towards quorum even while it is down, as long as etcd lists it. */
 const HOLDS_DATA: readonly Membership[] = ['voter', 'silent', 'stopped']
 
-/** The servers whose vote etcd counts, whether they can give it or not. */
+/** Returns the servers that count towards etcd's quorum, whether or not they are voting now. */
 export const holdersOf = (input: PlanInput): readonly Member[] =>
   membersOf(input, 'server').filter(
     ({ membership, heard }) => HOLDS_DATA.includes(membership) || heard.listed === 'voter',
   )
 
-/** Whatever votes beyond the quorum of all that hold the data may be lost: nothing of one server. */
+/** The cluster tolerates as many failures as it has voters beyond quorum. A single server tolerates none. */
 export const toleranceOf = (input: PlanInput): Tolerance => {
   const servers = membersOf(input, 'server')
   const holders = holdersOf(input).length
@@ -30,8 +27,8 @@ export const toleranceOf = (input: PlanInput): Tolerance => {
 }
 
 /**
- * The servers that hold the data and don't vote now, as far as anybody says: none where the others don't have
- * the quorum by themselves.
+ * Returns the servers that hold data but aren't reported as voting. Empty if the other servers have no quorum
+ * without them.
  */
 export const votelessOf = (input: PlanInput): ReadonlySet<HostId> => {
   const holders = holdersOf(input)

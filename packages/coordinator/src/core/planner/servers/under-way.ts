@@ -1,10 +1,10 @@
 import type { HostId, OpenOrder, PlanInput } from '@drover/protocol'
 
-/** True while an order that starts k3s on a host is in flight, or no newer word of the host has come since. */
+/** True while a host has an order that starts k3s, or hasn't reported since that order. */
 export const isStarting = ({ open }: Pick<PlanInput, 'open'>, id: HostId): boolean =>
   open.some(({ host, key }) => host === id && key.startsWith('k3s.start@'))
 
-/** The order in flight that drains a host, if a server that is there has it. */
+/** Returns the in-flight order that drains a host, if the server executing it is online. */
 export const drainOf = ({ open, view }: PlanInput, id: HostId): OpenOrder | undefined =>
   open.find(
     ({ key, host, change, endedAt }) =>

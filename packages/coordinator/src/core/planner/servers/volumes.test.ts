@@ -16,7 +16,7 @@ describe('volumes in a sentence', () => {
 })
 
 describe('a host that was lost is spared', () => {
-  /** It is heard at 100, with its inventory of then. */
+  /** The host and its inventory were last seen at time 100. */
   const isSparedWith = (volumes: HostTraits['volumes'], lost?: Partial<Lost>, online = true): boolean => {
     const traits = volumes === undefined ? {} : { volumes }
     const host = buildHost({ name: 'one', now: 100, online, measured: { traits } })

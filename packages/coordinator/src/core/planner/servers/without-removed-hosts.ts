@@ -3,8 +3,8 @@ import { isLeaving, type Member, membersOf } from './members.ts'
 import { hasFirewall, holdsAnything } from './left-on-host.ts'
 
 /**
- * True once nothing of the cluster is left on a host that leaves, nor anything of the host in the cluster, as
- * far as that is known.
+ * True once a leaving host has nothing of the cluster left, and the cluster has nothing of the host, as far
+ * as is known.
  */
 const hasLeft = (input: PlanInput, member: Member): boolean => {
   const { node, listed = 'none' } = member.heard
@@ -14,7 +14,7 @@ const hasLeft = (input: PlanInput, member: Member): boolean => {
   )
 }
 
-/** Settled choices are one object for as long as they hold: what is worked out for them is found by it. */
+/** Other caches are keyed by the resolved config's identity, so the same result must be the same object. */
 const KNOWN = new WeakMap<Settled, Map<string, Settled>>()
 
 type Gone = { readonly gone: readonly HostId[]; readonly cleaned: readonly HostId[] }
@@ -36,14 +36,14 @@ const drop = (settled: Settled, { gone, cleaned }: Gone): Settled => {
   }
 }
 
-/** The settled choices without the hosts that have left; the same object for the same hosts. */
+/** Returns the resolved config without the hosts that have left. The same hosts give the same object. */
 export const settledWithoutRemoved = (input: PlanInput): Settled => {
   if (input.settled.leaving === undefined) return input.settled
   const gone = membersOf(input)
     .filter((member) => hasLeft(input, member))
     .map(({ id }) => id)
   if (gone.length === 0) return input.settled
-  // one that is lost is only forgotten once it has come back, and nothing is left on it
+  // A lost host is forgotten only after it has come back and been cleaned up.
   const cleaned = gone.filter((id) => input.view.hosts[id]?.online.value === true)
   const known = KNOWN.get(input.settled) ?? new Map<string, Settled>()
   KNOWN.set(input.settled, known)
@@ -53,7 +53,7 @@ export const settledWithoutRemoved = (input: PlanInput): Settled => {
   return made
 }
 
-/** What is planned on: a cluster without the hosts that have left it. */
+/** Returns the planner input without the hosts that have left the cluster. */
 export const withoutRemovedHosts = (input: PlanInput): PlanInput => {
   const settled = settledWithoutRemoved(input)
   return settled === input.settled ? input : { ...input, settled }

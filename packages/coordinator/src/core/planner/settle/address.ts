@@ -10,22 +10,22 @@ import {
   say,
 } from '@drover/protocol'
 
-/** The address that a node uses, with the evidence; null where the host has none that fits. */
+/** The address chosen for a node, with its interface and the reason for the choice. */
 export type ChosenAddress = { readonly ip: string; readonly iface: string; readonly why: Said }
 
-/** What a node address is picked by: the spec's network (CIDR or interface) and the family of the pods. */
+/** The criteria for a node address: the spec's network (a CIDR or interface) and the pods' IP family. */
 export type Wanted = { readonly network: string | undefined; readonly family: 4 | 6 }
 
 type Networks = Pick<Measured, 'addresses' | 'defaultInterface'>
 
-/** Link-local, loopback and unspecified addresses name no host to others. */
+/** Link-local, loopback and unspecified addresses can't identify a host to others. */
 const isGlobal = ({ ip }: Address): boolean => !/^(?:127\.|169\.254\.|0\.|fe80:|::1$|::$)/i.test(ip)
 
-/** Addresses of k3s's own bridges and tunnels, and of the link of a made default route, are not the host's. */
+/** Excludes the addresses of k3s's bridges and tunnels, and of the link for Drover's default route. */
 const isOwn = ({ iface }: Address): boolean =>
   iface !== ROUTE.link && !/^(?:cni|flannel|kube-|veth|docker)/.test(iface)
 
-/** Lower addresses first, given ones after fixed ones, so that the same host always gives the same answer. */
+/** Sorts static addresses before dynamic ones, then lower ones first, so that the choice is stable. */
 const steady = (a: Address, b: Address): number => {
   if (a.dynamic !== b.dynamic) return a.dynamic ? 1 : -1
   const [left, right] = [parseAddress(a.ip)?.value ?? 0n, parseAddress(b.ip)?.value ?? 0n]
@@ -43,8 +43,8 @@ const outside = (
 }
 
 /**
- * Others can't rely on what the kernel marks as passing, nor on an address that it never sends from: that is
- * a floating one, which another host may have tomorrow. Older Drover agents tell neither.
+ * Rejects addresses that the kernel marks as transient, and those it never sends from, which are floating and
+ * may move to another host. Older Drover agents report neither.
  */
 const unfit = (address: Address, { network, family }: Wanted, host: Networks): Said | null => {
   if (parseAddress(address.ip)?.family !== family) return say('unfit.family', { family })
@@ -52,7 +52,7 @@ const unfit = (address: Address, { network, family }: Wanted, host: Networks): S
   return address.source === null ? say('unfit.floating') : outside(address, network, host)
 }
 
-/** The addresses by which others could know a host, the best first, each with what speaks against it. */
+/** Returns a host's candidate node addresses, best first, each with the reason if it is unsuitable. */
 export const weighAddresses = (
   host: Networks,
   wanted: Wanted,
@@ -62,7 +62,7 @@ export const weighAddresses = (
     .toSorted(steady)
     .map((address) => ({ ...address, against: unfit(address, wanted, host) }))
 
-/** The same in a few words, for a sentence. */
+/** Lists a host's candidate addresses briefly, for a message. */
 export const addressesText = (host: Networks): string => {
   const all = weighAddresses(host, { network: undefined, family: 4 }).map(
     ({ ip, iface }) => `${ip} on ${iface}`,
@@ -71,8 +71,8 @@ export const addressesText = (host: Networks): string => {
 }
 
 /**
- * Picks a host's node address: in the spec's network, on the spec's interface, or else where the default
- * route leaves.
+ * Picks a host's node address: in the spec's network, on the spec's interface, or else on the default route's
+ * interface. Returns null if none fits.
  */
 export const chooseAddress = (host: HostView, wanted: Wanted): ChosenAddress | null => {
   const measured = host.measured?.value

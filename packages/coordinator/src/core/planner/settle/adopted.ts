@@ -13,8 +13,8 @@ import type { SettleInput } from './settle-input.ts'
 type Members = { readonly roles: ReadonlyMap<HostId, unknown>; readonly leaving: ReadonlySet<HostId> }
 
 /**
- * The hosts whose k3s is taken over: on which one runs now where a person asked for that, and those from
- * before that haven't been wiped since.
+ * Returns the adopted hosts: those with a running k3s if adoption was requested, and previously adopted ones
+ * that haven't been wiped.
  */
 export const adoptedHosts = (input: SettleInput, { roles, leaving }: Members): Pick<Settled, 'adopts'> => {
   const { previous, view } = input
@@ -29,8 +29,8 @@ export const adoptedHosts = (input: SettleInput, { roles, leaving }: Members): P
 }
 
 /**
- * Where a person asks for a k3s to be taken over and no host reports one, the plan would be for a new
- * cluster: each server is named instead.
+ * If adoption is requested but no host reports a running k3s, the plan would create a new cluster. Each
+ * server gets a fatal finding instead.
  */
 export const findNoneToAdopt = (
   { isAdoption, view }: SettleInput,
@@ -42,7 +42,7 @@ export const findNoneToAdopt = (
         .filter((id) => roles[id] === 'server')
         .map((id) => finding('fatal', say('finding.adopt.none', { host: view.hosts[id]?.name ?? id }), [id]))
 
-/** A k3s that is still to be taken over, on one of these hosts. */
+/** Returns the k3s on a host if it is still to be adopted. */
 export const runningOn = (
   { view }: Pick<SettleInput, 'view'>,
   adopts: readonly HostId[] | undefined,
@@ -54,7 +54,7 @@ export const runningOn = (
     : existingOn(host)
 }
 
-/** The address that the Node has, with its interface; null where the host doesn't have it any more. */
+/** Returns an adopted Node's address and interface, or null if the host no longer has that address. */
 export const placeOfNode = (
   { view }: Pick<SettleInput, 'view'>,
   id: HostId,
@@ -69,7 +69,7 @@ const msOf = ({ flags }: ExistingK3s, name: string): number | null => {
   return value !== undefined && /^\d{1,6}$/.test(value) ? Number(value) : null
 }
 
-/** The timing that etcd runs with, where k3s was told one. */
+/** Returns the etcd timing that the running k3s was configured with, if any. */
 export const timingOf = (existing: ExistingK3s): Partial<EtcdTiming> => {
   const [heartbeatMs, electionMs] = [msOf(existing, 'heartbeat-interval'), msOf(existing, 'election-timeout')]
   return { ...(heartbeatMs === null ? {} : { heartbeatMs }), ...(electionMs === null ? {} : { electionMs }) }

@@ -13,18 +13,20 @@ import { finding } from '../findings/finding.ts'
 import { desiredFirewall } from '../firewall/ruleset.ts'
 import type { Caller, SettleInput } from './settle-input.ts'
 
-/** How many hosts a finding names. */
+/** How many hosts a finding lists by name. */
 const NAMED = 8
 
 type Place = { readonly id: HostId; readonly port: number; readonly ruleset: Ruleset }
 
-/** The networks of a host's interfaces that no rule looks at. */
+/** Returns the networks on a host's unfiltered interfaces. */
 const innerNetworks = (input: SettleInput, id: HostId, { guarded }: Ruleset) =>
   (input.view.hosts[id]?.measured?.value.addresses ?? [])
     .filter(({ iface }) => !guarded.includes(iface))
     .flatMap(({ ip, prefix }) => parseCidr(`${ip}/${String(prefix)}`) ?? [])
 
-/** The callers that the rules of the coordinator's own host would keep from it. */
+/**
+ * Returns the hosts that the firewall on the coordinator's host would block from reaching the coordinator.
+ */
 const cutOff = (input: SettleInput, at: Place): readonly Caller[] => {
   const inner = innerNetworks(input, at.id, at.ruleset)
   return (input.callers ?? []).filter(({ id, address }) => {
@@ -76,8 +78,8 @@ const judge = (input: SettleInput, at: Place): readonly Finding[] => {
 }
 
 /**
- * Who would no longer reach the coordinator through the firewall of the host that it runs on: hosts of this
- * and other clusters, by the address that they last came from, and whoever is to be enrolled later.
+ * Reports who would lose access to the coordinator through the firewall on its host: hosts of any cluster, by
+ * their last source address, and hosts enrolled later.
  */
 export const findCutOff = (input: SettleInput, settled: Settled): readonly Finding[] =>
   Object.entries(settled.firewall?.hosts ?? {}).flatMap(([key, { coordinator: port }]) => {

@@ -34,7 +34,10 @@ const givenOut = (hosts: readonly HostView[], { what, text, pool }: Announced): 
     }),
   )
 
-/** Of a router's range hosts only know their own leases, and those may be reservations outside of it. */
+/**
+ * Hosts know only their own leases, not the router's DHCP range, and a lease may be a reservation outside
+ * that range.
+ */
 const amongLeases = (hosts: readonly HostView[], { what, text, pool }: Announced): readonly Finding[] => {
   const leases = hosts
     .flatMap(({ measured }) => measured?.value.addresses.filter(({ dynamic }) => dynamic) ?? [])
@@ -57,9 +60,8 @@ const amongLeases = (hosts: readonly HostView[], { what, text, pool }: Announced
 }
 
 /**
- * What speaks against addresses that hosts are to answer for from now on: their network ignores that, or DHCP
- * gives them to others. Those that a cluster has already are not judged again, which would hold up its
- * repair.
+ * Checks a new virtual IP or load balancer pool: a cloud network may ignore ARP for it, or DHCP may assign it
+ * to others. Existing addresses aren't checked again, because that would block repairs.
  */
 export const findAnnounced = (
   { spec, approved, view }: SettleInput,
@@ -68,7 +70,8 @@ export const findAnnounced = (
   const before = announcedIn(approved ?? {}).map(({ text }) => text)
   const hostsOf = (isOne: (role: string) => boolean): readonly HostView[] =>
     Object.entries(roles).flatMap(([id, role]) => (isOne(role) ? (view.hosts[id as HostId] ?? []) : []))
-  // Other hosts may be at other sites, in networks that have the same numbers.
+  // Only the cluster's own hosts are checked. Others may be at other sites, in networks with the same address
+  // ranges.
   const [servers, members] = [hostsOf((role) => role === 'server'), hostsOf(() => true)]
   return announcedIn(spec)
     .filter(({ text }) => !before.includes(text))

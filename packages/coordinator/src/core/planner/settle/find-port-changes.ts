@@ -14,7 +14,9 @@ import type { SettleInput } from './settle-input.ts'
 
 type Change = { readonly ports: string; readonly to: Source; readonly why: string }
 
-/** What one spec lets in on hosts of a role, and the other doesn't, by a rule for the same people or for more. */
+/**
+ * Returns the ports that `spec` opens for a role and that `other` doesn't open to the same or a wider source.
+ */
 const onlyIn = (spec: ClusterSpec, other: ClusterSpec, role: Role): readonly Change[] =>
   openingsOf(spec, role).flatMap(({ from, proto, ports, why }) => {
     const wider: readonly Source[] = ['anyone', from, ...(from === 'servers' ? (['nodes'] as const) : [])]
@@ -26,7 +28,7 @@ const onlyIn = (spec: ClusterSpec, other: ClusterSpec, role: Role): readonly Cha
     return left.length === 0 ? [] : [{ ports: `${left.join(', ')}/${proto}`, to: from, why: render(why) }]
   })
 
-/** What is alike on servers and agents is said once. */
+/** A change that applies to both servers and agents is reported once. */
 const changesOn = (
   roles: readonly Role[],
   spec: ClusterSpec,
@@ -42,7 +44,7 @@ const changesOn = (
   return [...all.values()]
 }
 
-/** How a cluster's firewall differs from the one before, in the words of the spec. */
+/** Describes how the spec's firewall differs from the approved one, in the spec's own terms. */
 export const findPortChanges = (
   { spec, approved }: Pick<SettleInput, 'spec' | 'approved'>,
   settled: Pick<Settled, 'roles'>,

@@ -3,7 +3,7 @@ import { hostPortsIn } from '../../spec/host-ports.ts'
 import { finding } from '../findings/finding.ts'
 import type { SettleInput } from './settle-input.ts'
 
-/** More of them add nothing to a plan. */
+/** More findings than this would only clutter a plan. */
 const MAX_FINDINGS = 20
 
 const clashesIn = (spec: ClusterSpec): readonly Finding[] => {
@@ -19,7 +19,10 @@ const clashesIn = (spec: ClusterSpec): readonly Finding[] => {
   })
 }
 
-/** Two that want one port of the hosts, where the spec brings that about: the pods of one would never start. */
+/**
+ * Reports the host port conflicts that a spec change introduces. The pods of one of the two workloads would
+ * never start.
+ */
 export const findPortClashes = ({
   spec,
   approved,

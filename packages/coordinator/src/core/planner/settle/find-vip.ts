@@ -15,7 +15,7 @@ import type { SettleInput } from './settle-input.ts'
 
 type At = { readonly id: HostId; readonly host: HostView; readonly vip: string }
 
-/** What of the hosts has the address already: it can't be shared then. */
+/** The address can't be a virtual IP if a host or its gateway already has it. */
 const takenBy = ({ host, vip }: Omit<At, 'id'>): Said | null => {
   const { addresses = [], defaultEvidence = '' } = host.measured?.value ?? {}
   if (addresses.some(({ ip }) => ip === vip)) return say('finding.vip-host', { host: host.name, vip })
@@ -24,7 +24,7 @@ const takenBy = ({ host, vip }: Omit<At, 'id'>): Said | null => {
     : null
 }
 
-/** Others find an address by asking their own network for it. */
+/** Clients find the virtual IP by ARP, so it must be in the server's own network. */
 const outside = ({ host, vip }: At, place: Settled['node'][HostId] | undefined): Said | null => {
   const own = host.measured?.value.addresses.find(({ ip }) => ip === place?.ip)
   if (own === undefined) return null
@@ -35,7 +35,7 @@ const outside = ({ host, vip }: At, place: Settled['node'][HostId] | undefined):
   return cidr === null || holds(cidr, vip) ? null : say('finding.vip-outside', args)
 }
 
-/** A server that has its part in it already needs nothing more. */
+/** A server that already runs keepalived for it needs no further packages. */
 const lacking = ({ host, vip }: At): Said | null => {
   const { text, lacks } = host.own.vip
   return text !== null || lacks === null
@@ -43,7 +43,7 @@ const lacking = ({ host, vip }: At): Said | null => {
     : say('finding.vip-tools', { host: host.name, vip, packages: lacks })
 }
 
-/** Its pods hold a lease that a majority of the servers agrees on, and all know one name of a NIC. */
+/** kube-vip's lease needs a majority of the servers, and all its pods use the same interface name. */
 const unlikeKubeVip = ({ spec }: SettleInput, settled: Settled): readonly Finding[] => {
   const vip = spec.vip?.address ?? ''
   const nics = serverNics(settled)
@@ -55,8 +55,8 @@ const unlikeKubeVip = ({ spec }: SettleInput, settled: Settled): readonly Findin
 }
 
 /**
- * What speaks against the address that the servers are to share: somebody has it, others wouldn't find it
- * there, or a server can't keep it.
+ * Reports problems with the virtual IP: it is already in use, it is outside a server's network, or a server
+ * can't hold it.
  */
 export const findVip = (input: SettleInput, settled: Settled): readonly Finding[] => {
   const { roles, node, leaving } = settled

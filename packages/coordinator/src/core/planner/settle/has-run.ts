@@ -2,8 +2,8 @@ import type { HostId, Settled } from '@drover/protocol'
 import type { SettleInput } from './settle-input.ts'
 
 /**
- * True once a server of an earlier approval may have written its datastore: what can only be chosen before
- * stays then.
+ * True once a server of an earlier approval may have written to its datastore. Choices that can only be made
+ * before the first start are then fixed.
  */
 export const hasRun = ({ view }: Pick<SettleInput, 'view'>, { roles }: Settled): boolean =>
   (Object.keys(roles) as HostId[]).some((id) => {

@@ -3,7 +3,7 @@ import { approvedManifest } from '../../spec/manifest-summary.ts'
 import { finding } from '../findings/finding.ts'
 import type { SettleInput } from './settle-input.ts'
 
-/** What of the add-ons of a spec holds data, by its name, with the add-on that it is of. */
+/** Maps each add-on object that holds data to its add-on's name. */
 const dataIn = ({ addons = [] }: Pick<ClusterSpec, 'addons'>): ReadonlyMap<string, string> =>
   new Map(
     addons.flatMap(({ name, manifest }) => {
@@ -13,7 +13,7 @@ const dataIn = ({ addons = [] }: Pick<ClusterSpec, 'addons'>): ReadonlyMap<strin
     }),
   )
 
-/** What is taken out of a spec is deleted: where that takes data along, whoever approves it has to know. */
+/** Objects removed from a spec are deleted, so the operator is warned if that deletes data. */
 export const findLeavingAddons = ({ approved, spec }: SettleInput): readonly Finding[] => {
   if (approved?.addons === undefined) return []
   const stays = dataIn(spec)

@@ -18,7 +18,7 @@ const reportedVolumes = ({ view, previous }: SettleInput): Groups =>
 const isDrained = (input: SettleInput, id: HostId): boolean =>
   !isLost(input, id) && input.view.hosts[id]?.heard.node === 'ready'
 
-/** The Longhorn volumes whose healthy replicas are all on hosts that leave. */
+/** Reports the Longhorn volumes whose healthy replicas are all on leaving hosts. */
 export const findLastReplicas = (input: SettleInput, { leaving = [] }: Settled): readonly Finding[] => {
   if (leaving.length === 0) return []
   const ids = new Map(leaving.map((id) => [nameOf(input, id), id]))

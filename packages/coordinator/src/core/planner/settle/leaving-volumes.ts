@@ -19,7 +19,7 @@ const named = (
     [id],
   )
 
-/** Hosts that were lost and are back, and that this plan takes the cluster off. */
+/** Returns the lost hosts that have come back and that this plan uninstalls. */
 const cleanedIn = ({ view, previous, spec }: SettleInput, leaving: readonly HostId[]): readonly HostId[] =>
   (Object.keys(previous?.lost ?? {}) as HostId[]).filter((id) => {
     const host = view.hosts[id]
@@ -29,7 +29,10 @@ const cleanedIn = ({ view, previous, spec }: SettleInput, leaving: readonly Host
     )
   })
 
-/** The volumes that are lost with hosts: their data is on the disk of one host, and goes with its k3s. */
+/**
+ * Reports the volumes that are lost with removed hosts. Their data is on that host's disk, and is deleted
+ * with its k3s.
+ */
 export const findVolumes = (input: SettleInput, settled: Settled): readonly Finding[] => [
   ...findLastReplicas(input, settled),
   ...(settled.leaving ?? []).flatMap((id) => {

@@ -8,7 +8,7 @@ import { findVolumes } from './leaving-volumes.ts'
 import { standingServers } from './standing-servers.ts'
 import { nameOf } from '../servers/name-of.ts'
 
-/** A cluster whose servers leave keeps its data and its quorum, or they cannot leave. */
+/** Servers can leave only if the cluster keeps its data and its quorum. */
 const findServers = (input: SettleInput, settled: Settled): readonly Finding[] => {
   const { previous, spec } = input
   const servers = (settled.leaving ?? []).filter((id) => settled.roles[id] === 'server')
@@ -32,7 +32,7 @@ const findServers = (input: SettleInput, settled: Settled): readonly Finding[] =
   return voting.length >= quorum ? [] : [finding('fatal', say('finding.leaves-quorum', args), servers)]
 }
 
-/** Members of etcd are only taken out by a vote: those that are left have to be enough for one. */
+/** Removing an etcd member needs a vote, so the surviving members must still have quorum. */
 const findLostQuorum = (input: SettleInput, settled: Settled): readonly Finding[] => {
   const { previous, spec } = input
   const lost = (settled.leaving ?? []).filter((id) => isLost(input, id) && settled.roles[id] === 'server')
@@ -47,10 +47,7 @@ const findLostQuorum = (input: SettleInput, settled: Settled): readonly Finding[
   return voting >= quorum ? [] : [finding('fatal', say('finding.lost-quorum', args), lost)]
 }
 
-/**
- * The server that took the cluster's first steps leaves: who takes its place, and where kubeconfigs that name
- * it go to now.
- */
+/** If the first server leaves, reports its successor and the new API endpoint for kubeconfigs. */
 const findOtherFirst = (input: SettleInput, { seed, apiEndpoint }: Settled): readonly Finding[] => {
   const { previous } = input
   if (previous === null || previous.seed === seed || !hasRun(input, previous)) return []
@@ -70,7 +67,7 @@ const findOtherFirst = (input: SettleInput, { seed, apiEndpoint }: Settled): rea
 
 const isCordoned = ({ view }: SettleInput, id: HostId): boolean => view.hosts[id]?.heard.node === 'cordoned'
 
-/** Who leaves, and what speaks against it. */
+/** Reports the hosts that leave the cluster, and anything that prevents their removal. */
 export const findLeaving = (input: SettleInput, settled: Settled): readonly Finding[] => {
   const leaving = settled.leaving ?? []
   const begun = new Set(input.previous?.leaving ?? [])

@@ -2,7 +2,7 @@ import { type Finding, type HostId, quorumOf, say, type Settled, shortNames } fr
 import { finding } from '../findings/finding.ts'
 import type { SettleInput } from './settle-input.ts'
 
-/** The servers that have run at one address, and are to have another. */
+/** Returns the servers that have run at one address and are getting another. */
 export const moversOf = ({ previous, view }: SettleInput, node: Settled['node']): readonly HostId[] =>
   (Object.keys(node) as HostId[]).filter(
     (id) =>
@@ -12,8 +12,8 @@ export const moversOf = ({ previous, view }: SettleInput, node: Settled['node'])
   )
 
 /**
- * Members of etcd leave and join with the votes of those that stay where they are; kubeconfigs may name an
- * old address.
+ * A moved etcd member must leave and rejoin, so the other servers need quorum without it. Kubeconfigs may
+ * also point to the old address.
  */
 export const findMoves = (input: SettleInput, { node, apiEndpoint }: Settled): readonly Finding[] => {
   const { previous, view, spec } = input

@@ -1,7 +1,7 @@
 import { type HostView, render, type Said, say } from '@drover/protocol'
 import { addressesText, chooseAddress, type Wanted } from './address.ts'
 
-/** Why a host has no address that fits: it is of the other family, or in another network. */
+/** Explains why a host has no suitable node address: it has the wrong IP family, or is in another network. */
 export const noAddress = (host: HostView, { network, family }: Wanted): Said => {
   const isSix = family === 6
   if (chooseAddress(host, { network, family: isSix ? 4 : 6 }) !== null)

@@ -37,8 +37,8 @@ const wantedBy = ({ spec: { network } }: SettleInput): Wanted => ({
 })
 
 /**
- * Where a member is now whose address, or the interface of it, is gone; null where it is where it was, or
- * nowhere.
+ * Returns a member's new address if its old address or interface is gone. Null if it hasn't moved or has no
+ * suitable address.
  */
 const movedTo = (input: SettleInput, host: HostView, { ip, iface }: Place): Answer | null => {
   if (input.followsAddresses !== true || !isMeasured(host, input.now)) return null
@@ -54,7 +54,9 @@ const movedTo = (input: SettleInput, host: HostView, { ip, iface }: Place): Answ
   }
 }
 
-/** The address of a member stays while the host has it; that the spec now names another network is said. */
+/**
+ * A member keeps its address while the host has it. Changing the spec to another network is a fatal finding.
+ */
 const keptAddress = (input: SettleInput, id: HostId): Answer | null => {
   const { previous, view, spec } = input
   const [place, host] = [previous?.node[id], view.hosts[id]]
@@ -76,7 +78,7 @@ const freshAddress = (input: SettleInput, host: HostView, id: HostId): Answer =>
     : { place: { ip: chosen.ip, iface: chosen.iface }, why: chosen.why, found: null }
 }
 
-/** The Node of a k3s that runs keeps its address. */
+/** An adopted Node keeps its address. */
 const foundAddress = (input: SettleInput, adopts: Settled['adopts'], id: HostId): Answer | null => {
   const existing = runningOn(input, adopts, id)
   const place = existing === undefined ? null : placeOfNode(input, id, existing)
@@ -92,7 +94,7 @@ const addressOf = (input: SettleInput, adopts: Settled['adopts'], id: HostId): A
   return host === undefined ? { place: null, why: null, found: null } : freshAddress(input, host, id)
 }
 
-/** The node address of each host, with the evidence. */
+/** Chooses each host's node address, with the reason. */
 export const chooseAddresses = (
   input: SettleInput,
   adopts: Settled['adopts'],

@@ -16,7 +16,10 @@ import { type Pair, pairsOf, rttUsOf } from './server-links.ts'
 import { measuredTiming } from './settle-etcd.ts'
 import type { SettleInput } from './settle-input.ts'
 
-/** Round trips between servers in ms: etcd writes nothing before a majority has answered. */
+/**
+ * Limits for the round trip between servers, by finding level. Every etcd write waits for a majority to
+ * respond.
+ */
 export const RTT_MS = { note: 10, asks: 50, fatal: 100 } as const
 
 const levelOf = (ms: number): Finding['level'] | null => {
@@ -25,7 +28,7 @@ const levelOf = (ms: number): Finding['level'] | null => {
   return ms > RTT_MS.note ? 'note' : null
 }
 
-/** Servers that are there already cannot be chosen otherwise: of them it is only said. */
+/** Existing servers can't be chosen again, so high latency between them is only a note. */
 const findFar = (input: SettleInput, pair: Pair): readonly Finding[] => {
   const { view, previous } = input
   const us = rttUsOf(view, pair)
@@ -41,8 +44,8 @@ const findFar = (input: SettleInput, pair: Pair): readonly Finding[] => {
 }
 
 /**
- * An even number takes one vote more to write than the next lower one, and bears no more failures: it has to
- * be meant.
+ * An even number of servers needs one more vote per write than the odd number below it, and tolerates no more
+ * failures. The spec must accept it explicitly.
  */
 const findEven = (input: SettleInput, servers: number): readonly Finding[] => {
   const count = Math.max(servers, serversOf(input.spec))
@@ -56,7 +59,7 @@ const findEven = (input: SettleInput, servers: number): readonly Finding[] => {
   ]
 }
 
-/** A cluster that has run on SQLite can go to etcd, and never back. */
+/** A cluster can migrate from SQLite to etcd, but never back. */
 const findOtherDatastore = (input: SettleInput): readonly Finding[] => {
   const { previous, spec } = input
   if (previous === null || !hasRun(input, previous)) return []
@@ -73,8 +76,8 @@ const findOtherDatastore = (input: SettleInput): readonly Finding[] => {
 }
 
 /**
- * A timing that was chosen for quicker links or disks than there are now: a person decides whether a server
- * that does not carry it joins.
+ * Reports an etcd timing that was chosen for faster links or disks than the servers now have. If a server is
+ * joining, the operator must confirm.
  */
 const findTiming = (input: SettleInput, settled: Settled, servers: readonly HostId[]): readonly Finding[] => {
   const { timing } = measuredTiming(input, servers)
@@ -91,8 +94,8 @@ const findTiming = (input: SettleInput, settled: Settled, servers: readonly Host
 }
 
 /**
- * Said once, when the first server gets company: a kubeconfig names one address, and that of a server goes
- * with it.
+ * Notes, when a second server is first added, that kubeconfigs point to one server's address and fail while
+ * it is down.
  */
 const findEndpoint = (
   { previous, spec, view }: SettleInput,
@@ -111,7 +114,7 @@ const findEndpoint = (
   ]
 }
 
-/** What speaks against the servers together: how many, how far apart, on another datastore than before. */
+/** Checks the servers as a group: their number, the latency between them, and a change of datastore. */
 export const findServersFit = (input: SettleInput, settled: Settled): readonly Finding[] => {
   const servers = (Object.keys(settled.roles) as HostId[]).filter(
     (id) => settled.roles[id] === 'server' && settled.leaving?.includes(id) !== true,

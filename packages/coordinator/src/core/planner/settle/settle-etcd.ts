@@ -15,12 +15,12 @@ import { hasRun } from './has-run.ts'
 import { pairsOf, slowestFsyncUs, slowestRttUs } from './server-links.ts'
 import type { SettleInput } from './settle-input.ts'
 
-/** Faster than this etcd itself does not want to be. */
+/** The fastest timing that etcd recommends. */
 const FASTEST: EtcdTiming = { heartbeatMs: 100, electionMs: 1_000 }
 
 const upTo = (step: number, ms: number): number => Math.ceil(ms / step) * step
 
-/** The timing that measurements carry, by etcd's own rule, in ms. */
+/** Derives the timing from measured latencies, using etcd's own tuning rule. */
 const timingFor = (rttMs: number, fsyncMs: number): EtcdTiming => {
   const heartbeatMs = Math.max(FASTEST.heartbeatMs, upTo(10, rttMs))
   return { heartbeatMs, electionMs: Math.max(FASTEST.electionMs, 10 * heartbeatMs, upTo(100, 50 * fsyncMs)) }
@@ -29,7 +29,7 @@ const timingFor = (rttMs: number, fsyncMs: number): EtcdTiming => {
 const isSlower = (a: EtcdTiming, b: EtcdTiming): boolean =>
   a.heartbeatMs > b.heartbeatMs || a.electionMs > b.electionMs
 
-/** A timing with the reason for it. */
+/** An etcd timing, with the reason it was chosen. */
 export type ChosenTiming = { readonly timing: EtcdTiming; readonly why: Said }
 
 const args = ({
@@ -61,8 +61,7 @@ const chosen = (rttUs: number | null, fsyncUs: number): ChosenTiming => {
 }
 
 /**
- * The timing that the chosen servers' links and disks carry now; k3s's own where one of them was not
- * measured.
+ * Returns the timing that the servers' links and disks support now, or k3s's default if any wasn't measured.
  */
 export const measuredTiming = ({ view }: SettleInput, servers: readonly HostId[]): ChosenTiming => {
   const unmeasured = (what: SaidCode): ChosenTiming => ({
@@ -86,8 +85,8 @@ const found = (existing: ExistingK3s): ChosenTiming => {
 }
 
 /**
- * Chooses etcd's timing once, from measurement; a cluster that has run keeps what it has, and so does one
- * that is taken over (`existing`: its first server). Null on SQLite.
+ * Chooses etcd's timing once, from measurements, or returns null on SQLite. A cluster that has run keeps its
+ * timing, and so does an adopted one (`existing` is its first server).
  */
 export const settleEtcd = (
   input: SettleInput,

@@ -16,7 +16,7 @@ const find = (input: SettleInput, network: string, id: HostId): readonly Found[]
   return place === undefined ? [] : [{ id, host: host.name, place }]
 }
 
-/** Inside and outside have to be two interfaces, and somebody has to have the second one. */
+/** The external interface must differ from the node interface, and at least one host must have one. */
 const against = (network: string, found: readonly Found[], node: Settled['node']): readonly Finding[] => {
   if (found.length === 0) return [finding('fatal', say('finding.external-none', { network }))]
   return found
@@ -27,8 +27,8 @@ const against = (network: string, found: readonly Found[], node: Settled['node']
 }
 
 /**
- * The address by which others reach each host, where the spec says that it is on another interface than the
- * node's; a host without one is reached by nodes alone.
+ * Chooses each host's external address if the spec sets `network.external`. A host without one is reachable
+ * by nodes only.
  */
 export const settleExternal = (
   input: SettleInput,

@@ -12,7 +12,7 @@ import {
 import { guardedInterfaces } from '../firewall/guarded.ts'
 import type { SettleInput } from './settle-input.ts'
 
-/** Addresses that many machines have alike name none of them. */
+/** Addresses that many machines share, which can't identify a host. */
 const SHARED = /^(?:127\.|169\.254\.|172\.17\.|fe80:|::1$)/i
 
 const addressesOf = (host: HostView): readonly string[] =>
@@ -24,7 +24,7 @@ const isAdmin = ({ spec }: SettleInput, addresses: readonly string[]): boolean =
     return cidr !== null && addresses.some((ip) => holds(cidr, ip))
   })
 
-/** The coordinator's port, where one of its machine's addresses is the host's. */
+/** Returns the coordinator's port if one of its machine's addresses belongs to this host, otherwise null. */
 const coordinatorOn = ({ coordinator }: SettleInput, host: HostView): number | null =>
   coordinator !== undefined && addressesOf(host).some((ip) => coordinator.addresses.includes(ip))
     ? coordinator.port
@@ -34,8 +34,8 @@ type Guarded = SettledFirewall['hosts'][HostId]
 type Chosen = Pick<Settled, 'roles' | 'node'>
 
 /**
- * Beside the members whoever stands in a network of the admins can bear witness, also for SSH: the
- * coordinator first, then other hosts.
+ * Returns the non-member probers in an admin network, which can also test SSH: the coordinator first, then
+ * other hosts.
  */
 const witnessesOf = (input: SettleInput, { roles }: Chosen): readonly Witness[] => {
   const others = Object.entries(input.view.hosts).filter(
@@ -62,8 +62,8 @@ const witnessesOf = (input: SettleInput, { roles }: Chosen): readonly Witness[] 
 }
 
 /**
- * Where nobody else could dial in, the drover command does, if it comes from a network of the admins and from
- * none of the hosts: it has to follow the run for that.
+ * If nothing else can probe, the drover command does, provided it runs in an admin network and not on one of
+ * the hosts. It must then follow the run.
  */
 const witnessing = (input: SettleInput, chosen: Chosen): Pick<SettledFirewall, 'witnesses' | 'operator'> => {
   const witnesses = witnessesOf(input, chosen)
@@ -75,8 +75,8 @@ const witnessing = (input: SettleInput, chosen: Chosen): Pick<SettledFirewall, '
 }
 
 /**
- * Where outsiders have a way of their own, nodes are known on the interface of their addresses alone. So it
- * is where that is a tunnel, whose own port has to be open.
+ * With a separate external network, node traffic is trusted only on the node interface. The same applies if
+ * that interface is a VPN tunnel, whose own port must then be open.
  */
 const sidesOf = (
   { spec }: SettleInput,
@@ -92,7 +92,7 @@ const sidesOf = (
   }
 }
 
-/** It stays so: k3s isn't restarted because firewalld is off for a while. */
+/** Once set, the flag stays, so that k3s isn't restarted just because firewalld is off for a while. */
 const flushedOf = (
   { spec }: SettleInput,
   { own }: HostView,
@@ -119,9 +119,8 @@ const hostOf = (input: SettleInput, id: HostId, chosen: Chosen): Guarded | null 
 }
 
 /**
- * Chooses, where the spec has a firewall, which interfaces of each host are guarded, on which of them the
- * coordinator runs, and who beside the members can bear witness. An interface that was guarded stays so. Null
- * without a firewall in the spec.
+ * Resolves the firewall: each host's filtered interfaces, the coordinator's host, and the probers besides the
+ * members. An interface stays filtered once it has been. Returns null if the spec has no firewall.
  */
 export const settleFirewall = (
   input: SettleInput,

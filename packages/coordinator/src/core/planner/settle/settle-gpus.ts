@@ -3,8 +3,8 @@ import { asksForGpu } from '../actions/node-words.ts'
 import type { SettleInput } from './settle-input.ts'
 
 /**
- * Who made the GPU of each host whose spec says `gpu: auto`, as measured now; of one that doesn't tell, as it
- * was approved before.
+ * Resolves the GPU vendor of each host with `gpu: auto`. A host that doesn't report its GPUs keeps the
+ * previously approved value.
  */
 export const settleGpus = (
   input: SettleInput,

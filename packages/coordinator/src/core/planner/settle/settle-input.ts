@@ -1,9 +1,9 @@
 import type { ClusterSpec, HostId, PlanInput, Settled } from '@drover/protocol'
 
-/** The addresses of the machine that the coordinator runs on, and the port that hosts reach it by. */
+/** The addresses of the coordinator's machine, and the port that hosts connect to. */
 export type CoordinatorPlace = { readonly addresses: readonly string[]; readonly port: number }
 
-/** A host as the coordinator heard it last: from which address, and whether it is connected now. */
+/** A host's latest connection to the coordinator: its source address, and whether it is still online. */
 export type Caller = {
   readonly id: HostId
   readonly name: string
@@ -12,27 +12,26 @@ export type Caller = {
 }
 
 /**
- * What roles, addresses and seed are chosen from; the view holds all hosts of the coordinator, also those of
- * other clusters.
+ * The input for choosing roles, addresses and the first server. The view holds all of the coordinator's
+ * hosts, including those of other clusters.
  */
 export type SettleInput = Omit<PlanInput, 'settled'> & {
   readonly incarnation: number
   readonly artifacts: Settled['artifacts']
-  /** What was approved before, where the cluster exists. */
+  /** The previously approved resolved config, or null for a new cluster. */
   readonly previous: Settled | null
-  /** The spec that was approved before; absent where there is none. */
+  /** The previously approved spec, if any. */
   readonly approved?: ClusterSpec
-  /** A person asked to take over the k3s that runs on the spec's hosts. Absent: nobody did. */
+  /** Set if the operator asked to adopt the k3s running on the spec's hosts. */
   readonly isAdoption?: true
-  /** A member that has lost its address may get another one. Absent: no person reads the plan for that. */
-  readonly followsAddresses?: true | undefined
-  /** Where the coordinator itself is; absent: nothing is known of that. */
-  readonly coordinator?: CoordinatorPlace
-  /** The address that the drover command came from which asks for the forecast; absent: it is not known. */
-  readonly operator?: string
   /**
-   * All hosts that speak to the coordinator, also those that the view leaves out; absent: nothing is known of
-   * them.
+   * Set if a member that lost its address may get a new one. Omitted when no operator will review the plan.
    */
+  readonly followsAddresses?: true | undefined
+  /** The coordinator's own location, if known. */
+  readonly coordinator?: CoordinatorPlace
+  /** The source address of the drover command that requested the plan, if known. */
+  readonly operator?: string
+  /** All hosts that connect to the coordinator, including those outside the view. Omitted if unknown. */
   readonly callers?: readonly Caller[]
 }

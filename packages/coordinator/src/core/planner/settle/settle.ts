@@ -24,7 +24,7 @@ import { findPortClashes } from './find-port-clashes.ts'
 import { findVip } from './find-vip.ts'
 import { withoutShared } from './without-shared.ts'
 
-/** Every choice made from measurement, who came second, and what speaks against it. */
+/** The resolved config, the runner-up hosts, and the findings against it. */
 export type SettleResult = {
   readonly settled: Settled
   readonly runnersUp: readonly Said[]
@@ -34,8 +34,7 @@ export type SettleResult = {
 type Seed = Pick<Settled, 'seed' | 'incarnation'>
 
 /**
- * The first server that stays and votes, in the order in which they join: it has the data, so that it never
- * makes a cluster anew.
+ * Picks the first remaining voter in join order. It has the data, so it will never initialize a new cluster.
  */
 const heirOf = (
   input: SettleInput,
@@ -49,9 +48,9 @@ const heirOf = (
 }
 
 /**
- * The seed of a cluster that exists stays while it is a member at its address, and leaves its place to one
- * that votes. As long as nothing was started any server can be it; who has promised itself to the one before
- * promises anew, in the next incarnation.
+ * An existing cluster keeps its first server while that stays a member at the same address, and otherwise a
+ * voter takes over. If nothing has started yet, any server can be first, and a new incarnation makes the
+ * hosts renew their claims.
  */
 const chooseSeed = (input: SettleInput, assigned: Assigned, movers: readonly HostId[]): Seed => {
   const { previous, incarnation } = input
@@ -67,8 +66,8 @@ const chooseSeed = (input: SettleInput, assigned: Assigned, movers: readonly Hos
 }
 
 /**
- * An address that kubeconfigs name stays while a server that stays has it, also where the cluster goes on
- * from another one.
+ * The API endpoint in kubeconfigs stays while a remaining server has that address, even if the first server
+ * changes.
  */
 const keptEndpoint = (
   { previous }: SettleInput,
@@ -80,7 +79,7 @@ const distinctSaid = (all: readonly Said[]): readonly Said[] => [
   ...new Map(all.map((one) => [JSON.stringify(one), one])).values(),
 ]
 
-/** Why those who stay were chosen when they were. */
+/** Returns the reasons recorded when the remaining hosts were first chosen. */
 const earlierWhy = ({ previous, view }: SettleInput, node: Settled['node']): readonly Said[] => {
   if (previous === null) return []
   const ids = Object.keys(previous.roles) as HostId[]
@@ -101,7 +100,10 @@ const whyEndpoint = ({ apiEndpoint: named, vip }: SettleInput['spec'], endpoint:
   return endpoint === '' ? say('endpoint.none') : say('endpoint.first', { endpoint })
 }
 
-/** Servers first, then agents, each in the order of choice: the order in which hosts are planned and shown. */
+/**
+ * Orders servers before agents, each in the order they were chosen. Hosts are planned and displayed in this
+ * order.
+ */
 const inOrder = (roles: Assigned['roles']): Settled['roles'] => {
   const entries = [...roles]
   return Object.fromEntries([
@@ -111,21 +113,21 @@ const inOrder = (roles: Assigned['roles']): Settled['roles'] => {
 }
 
 /**
- * Raised by one where agents have to start again, since they take over settings that have changed, or their
- * only server has another address.
+ * Increments when agents must restart, because the settings they inherit changed or their only server has a
+ * new address.
  */
 const sharedOf = ({ previous, approved, spec }: SettleInput, isMoved: boolean): number =>
   (previous?.shared ?? 0) + (!isMoved && (approved === undefined || isSharedAlike(approved, spec)) ? 0 : 1)
 
-/** What a spec says nothing of: who is gone for good, and what was rotated. */
+/** Carries over the fields that don't come from the spec: lost hosts and rotation counters. */
 const keptThrough = ({ previous }: SettleInput): Pick<Settled, 'lost' | 'rotated'> => ({
   ...(previous?.lost === undefined ? {} : { lost: previous.lost }),
   ...(previous?.rotated === undefined ? {} : { rotated: previous.rotated }),
 })
 
 /**
- * What the spec names, else the address that all servers share, else the one that kubeconfigs have already,
- * else the first server's.
+ * Picks the API endpoint: the spec's, else the virtual IP, else the one already in kubeconfigs, else the
+ * first server's address.
  */
 const chooseEndpoint = (
   input: SettleInput,
@@ -146,8 +148,8 @@ const chooseEndpoint = (
 }
 
 /**
- * Chooses once, before the forecast, whatever depends on measurement: roles, addresses, seed and API
- * endpoint. With what was settled before, members keep role and address however they measure now.
+ * Makes every choice that depends on measurements once, before planning: roles, addresses, the first server
+ * and the API endpoint. Existing members keep their role and address, whatever they measure now.
  */
 export const settle = (given: SettleInput): SettleResult => {
   const input = withoutShared(given)

@@ -2,10 +2,10 @@ import type { HostId, Settled } from '@drover/protocol'
 import { membershipOf } from '../servers/membership.ts'
 import type { SettleInput } from './settle-input.ts'
 
-/** Servers that were members before and stay, and those of them that vote now. */
+/** The existing servers that stay, and those of them that vote now. */
 export type Standing = { readonly stay: readonly HostId[]; readonly voting: readonly HostId[] }
 
-/** What is left of a cluster's servers once those that leave have left. */
+/** Returns the existing servers that remain once the leaving ones are gone. */
 export const standingServers = (
   input: SettleInput,
   { roles, leaving = [] }: Pick<Settled, 'roles' | 'leaving'>,

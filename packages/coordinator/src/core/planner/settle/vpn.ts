@@ -14,13 +14,13 @@ import { desiredFirewall } from '../firewall/ruleset.ts'
 import { overlayOf } from '../../spec/overlay.ts'
 import type { SettleInput } from './settle-input.ts'
 
-/** Tailscale drops what comes from here on any other interface. */
+/** Tailscale drops packets from this range on every other interface. */
 const CGNAT = parseCidr('100.64.0.0/10')
 
 type Place = Settled['node'][HostId]
 type Vpn = NonNullable<NonNullable<HostView['measured']>['value']['vpns']>[number]
 
-/** A tunnel outlasts a trial of rules that close its port, as connections that are open do; it dies later. */
+/** Like an open connection, a tunnel survives a firewall trial that closes its port, and only fails later. */
 const closedPort = (
   { spec }: SettleInput,
   settled: Settled,
@@ -50,7 +50,7 @@ const clash = (
     : null
 }
 
-/** What a VPN of a host and the cluster have against each other. */
+/** Reports conflicts between a host's VPN and the cluster's addresses, ports or firewall. */
 export const findVpn = (input: SettleInput, settled: Settled): readonly Finding[] =>
   (Object.entries(settled.node) as [HostId, Place][]).flatMap(([id, place]) => {
     const { name: host = id, measured } = input.view.hosts[id] ?? {}

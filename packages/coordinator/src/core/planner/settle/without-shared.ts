@@ -16,8 +16,8 @@ const hostWithout = (host: HostView, shared: string): HostView =>
     : host
 
 /**
- * The input as if nobody had the address that the servers share: it names no host, as another one may have it
- * in a moment. The coordinator may run beside it, too.
+ * Removes the virtual IP from the addresses of all hosts and of the coordinator. It can move at any time, so
+ * it identifies no host.
  */
 export const withoutShared = (input: SettleInput): SettleInput => {
   const shared = input.approved?.vip?.address

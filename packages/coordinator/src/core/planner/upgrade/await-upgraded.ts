@@ -5,18 +5,18 @@ import { type Member, seedOf, stayersOf } from '../servers/members.ts'
 import { LIMITS, waitApi, waitOrder } from '../waits/wait.ts'
 import { isStarting } from '../servers/under-way.ts'
 
-/** True for a host whose k3s has been started in the version of the spec. */
+/** True if the host's k3s has been started with the spec's version. */
 export const isUpgraded = ({ spec }: PlanInput, { own: { k3s } }: Member): boolean =>
   k3s?.runs === spec.k3s.version
 
 /**
- * True once the Node of the host shows the version that was started there: for a while after a restart it is
- * still taken for what it was before.
+ * True once the host's Node shows the version that was started. After a restart it shows the old status for a
+ * while.
  */
 const showsIt = ({ own: { k3s }, heard: { kubelet = null } }: Member): boolean =>
   kubelet === null || kubelet === k3s?.runs
 
-/** True for a host whose k3s runs, and whose Node is well and shows it. */
+/** True if the host's k3s is running, and its Node is healthy and shows the running version. */
 export const isUp = (member: Member): boolean =>
   member.own.k3s?.state === 'active' && member.heard.node !== 'notReady' && showsIt(member)
 
@@ -37,7 +37,7 @@ const waitUpgraded = ({ spec: { k3s } }: PlanInput, { id, own, heard }: Member):
   },
 })
 
-/** Waits for the pods that were ready on a host before its upgrade; none where all are again. */
+/** Waits until the pods that were ready on a host before its upgrade are ready again. */
 const waitPods = ({ id, own: { latePods } }: Member): readonly Wait[] =>
   latePods?.length === 0
     ? []
@@ -54,8 +54,8 @@ const waitPods = ({ id, own: { latePods } }: Member): readonly Wait[] =>
       ]
 
 /**
- * Agents that have fallen silent since their upgrade: the others go on as long as no fewer have come up with
- * it. Else it may be what silences them.
+ * Returns the agents that went offline after their upgrade and can be ignored. If they outnumber the healthy
+ * upgraded agents, the new version may be the cause and none is ignored.
  */
 const silentSince = (input: PlanInput, upgraded: readonly Member[]): readonly Member[] => {
   const agents = upgraded.filter(({ role }) => role === 'agent')
@@ -65,16 +65,16 @@ const silentSince = (input: PlanInput, upgraded: readonly Member[]): readonly Me
     : []
 }
 
-/** A server that is being started may vote again long before it is up. */
+/** Waits for servers' start orders, because a starting server may vote long before it is up. */
 const awaitServers = (input: PlanInput): readonly Wait[] =>
   input.open
     .filter(({ host, key }) => key.startsWith('k3s.start@') && input.settled.roles[host] === 'server')
     .map((order) => waitOrder(order, input.view.hosts[order.host]))
 
 /**
- * What stands between the hosts that have the new version and the next one: each has to be up with it, its
- * pods as before, and the API has to answer. `isLast`: no other host is to follow, so that only a Node is
- * awaited that shows the old version. Agents that are being started tell themselves what they wait for.
+ * Returns the waits before the next host is upgraded: each upgraded host must be up with its pods, and the
+ * API must respond. With `isLast`, no host follows, so only Nodes that show the old version are awaited.
+ * Starting agents have their own waits.
  */
 export const awaitUpgraded = (input: PlanInput, isLast: boolean): readonly Wait[] => {
   const upgraded = stayersOf(input).filter(

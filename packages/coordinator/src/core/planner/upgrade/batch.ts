@@ -4,7 +4,7 @@ import { isUpgraded } from './await-upgraded.ts'
 import { isUpgrade } from './is-upgrade.ts'
 import { drainOf, isStarting } from '../servers/under-way.ts'
 
-/** A tenth where the spec says nothing, and at least one, so that most of the cluster goes on working. */
+/** The default is a tenth of the agents, and at least one, so that most of the cluster keeps working. */
 const sizeOf = ({ spec: { upgrade } }: PlanInput, agents: number): number => {
   const { batch = '10%' } = upgrade ?? {}
   return typeof batch === 'number'
@@ -12,13 +12,16 @@ const sizeOf = ({ spec: { upgrade } }: PlanInput, agents: number): number => {
     : Math.max(1, Math.ceil((agents * Number.parseInt(batch, 10)) / 100))
 }
 
-/** True until one agent has shown that the new version works: where the spec plans upgrades, it goes alone. */
+/**
+ * True until one agent runs the new version. If the spec has an `upgrade` section, that agent is upgraded
+ * alone.
+ */
 const isTrial = (input: PlanInput, agents: readonly Member[]): boolean =>
   input.spec.upgrade !== undefined &&
   agents.some(isUpgrade) &&
   !stayersOf(input, 'agent').some((agent) => isUpgraded(input, agent) && !isStarting(input, agent.id))
 
-/** The agents among these that may be restarted at once, with those that are under way. */
+/** Returns the agents that may restart together, including those already restarting or draining. */
 export const batchOf = (input: PlanInput, agents: readonly Member[]): readonly Member[] => {
   if (agents.length === 0) return []
   const all = stayersOf(input, 'agent')

@@ -7,7 +7,10 @@ import { isLeaving, type Member, stayersOf } from '../servers/members.ts'
 import { isUpgrade } from './is-upgrade.ts'
 import { drainOf } from '../servers/under-way.ts'
 
-/** The server whose kubectl is used: the first server, else another one; rather not the host itself. */
+/**
+ * Picks the server that runs kubectl: the first server or another one, and the host itself only as a last
+ * resort.
+ */
 const speakerFor = (input: PlanInput, member: Member): Member | undefined => {
   const able = startedServers(input).filter(
     (server) =>
@@ -24,11 +27,11 @@ const aboutOf = ({ spec, settled }: PlanInput, { id, name }: Member) => ({
   node: NameSchema.parse(name),
 })
 
-/** Pods need a Node to go to: one that accepts them, and isn't drained along with this one. */
+/** Evicted pods need another Node that is Ready and not cordoned. */
 const hasOther = (input: PlanInput, { id }: Member): boolean =>
   stayersOf(input).some((other) => other.id !== id && other.heard.node === 'ready')
 
-/** Who is cordoned is drained, or a person has seen to it. */
+/** A cordoned Node is skipped, because it is already drained or a user has dealt with it. */
 const isToDrain = (input: PlanInput, member: Member): boolean =>
   input.spec.upgrade?.drain === true &&
   isUpgrade(member) &&
@@ -37,8 +40,8 @@ const isToDrain = (input: PlanInput, member: Member): boolean =>
   hasOther(input, member)
 
 /**
- * Evicts the pods of a host before its upgrade, where the spec says so; null where there is nothing to do, or
- * it can't be done.
+ * Returns the action that drains a host before its upgrade, if the spec asks for it. Null if no drain is
+ * needed or possible.
  */
 export const drainFirst = (input: PlanInput, member: Member): Action | null => {
   const begun = drainOf(input, member.id)
@@ -50,7 +53,7 @@ export const drainFirst = (input: PlanInput, member: Member): Action | null => {
   return { ...action, change: member.id }
 }
 
-/** Has a host accept pods again; null where no server can be asked. */
+/** Returns the action that uncordons a host, or null if no server is available. */
 export const uncordonAction = (input: PlanInput, member: Member): Action | null => {
   const by = speakerFor(input, member)
   if (by === undefined) return null

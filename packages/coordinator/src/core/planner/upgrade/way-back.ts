@@ -1,13 +1,13 @@
 import { compareVersions, versionParts } from '@drover/protocol'
 
-/** The last release of a line before those that may have etcd 3.6, which an older etcd can't follow. */
+/** The last k3s release before those that may ship etcd 3.6, whose data an older etcd can't use. */
 export const LAST_OF_ETCD_3_5 = 'v1.33.7+k3s3'
 
 const hasEtcd36 = (version: string): boolean => compareVersions(version, LAST_OF_ETCD_3_5) > 0
 
 /**
- * True where k3s can go back from a release to an older one with the data as they are: within a minor
- * version, and on etcd as long as that stays the same.
+ * True if k3s can be downgraded without a restore: within a minor version and, on etcd, without crossing from
+ * etcd 3.6 to 3.5.
  */
 export const canGoBack = (
   { from, to }: { readonly from: string; readonly to: string },
@@ -19,6 +19,9 @@ export const canGoBack = (
   return isSameLine && !(isOnEtcd && hasEtcd36(from) !== hasEtcd36(to))
 }
 
-/** The snapshot that is taken before a cluster goes over to a release; a server may have one of that name. */
+/**
+ * The name of the snapshot taken before a cluster upgrades to a release. A server may already have one with
+ * that name.
+ */
 export const snapshotBefore = (version: string, incarnation: number): string =>
   `before-${version.replaceAll('+', '-')}-${String(incarnation)}`

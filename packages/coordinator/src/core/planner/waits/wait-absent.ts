@@ -3,8 +3,7 @@ import type { Absent } from '../servers/older-servers.ts'
 import { LIMITS } from './wait.ts'
 
 /**
- * Waits for members of the incarnation before that could go on by themselves; none where those that are away
- * are too few for that.
+ * Waits for unreachable members of the previous incarnation if there are enough of them to form its quorum.
  */
 export const waitAbsent = ({ away, members, quorum, mayGoOn }: Absent): readonly Wait[] =>
   mayGoOn

@@ -2,10 +2,10 @@ import { type HostId, type PlanInput, say, type Wait } from '@drover/protocol'
 import { isAway } from '../servers/away.ts'
 import { type Member, membersOf } from '../servers/members.ts'
 
-/** True for the wait for an agent that a run goes on and ends without. */
+/** True for the wait for an offline agent, which doesn't keep a run from continuing or finishing. */
 export const isForAway = ({ key }: Pick<Wait, 'key'>): boolean => key.startsWith('away@')
 
-/** What an agent that is away is to get, it gets when it is back; nobody is asked meanwhile. */
+/** An offline agent gets its changes when it is back, and the operator isn't asked meanwhile. */
 export const waitAway = ({ id, name, own, heard }: Member): Wait => ({
   key: `away@${id}`,
   reason: say('wait.away', { host: name }),
@@ -15,10 +15,10 @@ export const waitAway = ({ id, name, own, heard }: Member): Wait => ({
   assume: { hosts: { [id]: { ...own, ...heard } } },
 })
 
-/** Waits that only say that a host does not answer. */
+/** The wait reasons that only mean that a host isn't responding. */
 const SILENT: readonly Wait['reason']['code'][] = ['wait.offline', 'wait.order.silent']
 
-/** The same waits, where those for agents that are away hold nobody up. */
+/** Replaces the waits for skippable offline agents with non-blocking ones. */
 export const withAway = (input: PlanInput, waits: readonly Wait[]): readonly Wait[] => {
   if (!waits.some(({ reason }) => SILENT.includes(reason.code))) return waits
   const away = new Map(
@@ -31,6 +31,6 @@ export const withAway = (input: PlanInput, waits: readonly Wait[]): readonly Wai
   })
 }
 
-/** The agents that a plan leaves for later. */
+/** Returns the offline agents whose changes a round postpones. */
 export const leftForLater = (waits: readonly Wait[]): readonly HostId[] =>
   waits.filter(isForAway).flatMap(({ on }) => on)

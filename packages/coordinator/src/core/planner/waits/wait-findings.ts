@@ -1,13 +1,13 @@
 import { nextStep, type Plan, say, type Wait } from '@drover/protocol'
 import { LIMITS } from './wait.ts'
 
-/** True for a wait that ends when a fatal finding is no longer so. */
+/** True for a wait that ends when a fatal finding clears. */
 export const isFinding = ({ key }: Wait): boolean => key.startsWith('finding@')
 
 /**
- * What forbids a run to go on may pass by itself: a port is given back, a clock is set, a host tells what it
- * is. So it is waited for before a person is asked. A forecast has no such waits: there nothing fatal is
- * approved.
+ * Adds a wait for each fatal finding during a run. It may clear on its own, e.g. when a port is freed or a
+ * clock is set, so the operator isn't asked immediately. Plans have no such waits, because a fatal finding
+ * prevents approval.
  */
 export const withFindings = (plan: Plan): Plan => {
   const waits = plan.findings.flatMap(({ level, said, on }): readonly Wait[] =>

@@ -1,10 +1,10 @@
 import { type HostFacts, type Said, say, type ViewPatch, type Wait } from '@drover/protocol'
 import type { Member } from '../servers/members.ts'
 
-/** Images of many megabytes may have to come over a slow line first. */
+/** Large images may have to be pulled over a slow link first. */
 const LIMIT = 15 * 60_000
 
-/** A file among the manifests of k3s, and what keeps it from being done. */
+/** A manifest file that isn't ready yet, with the reported reason. */
 export type Late = { readonly name: string; readonly said: string | null; readonly isLeaving: boolean }
 
 const assumeReady = (servers: readonly Member[], name: string): ViewPatch => ({
@@ -25,7 +25,10 @@ const reasonOf = ({ name, said, isLeaving }: Late): Said => {
   return said === null ? say('wait.manifest', { name }) : say('wait.manifest.why', { name, why: said })
 }
 
-/** Waits until k3s has made what a file asks for, and its pods are ready; or until all of that is gone. */
+/**
+ * Waits until k3s has applied a manifest and its pods are ready, or until a removed manifest's objects are
+ * gone.
+ */
 export const waitManifest = (servers: readonly Member[], late: Late): Wait => {
   const { name, isLeaving } = late
   return {

@@ -3,12 +3,12 @@ import { startedServers } from '../servers/in-turn.ts'
 import type { Member } from '../servers/members.ts'
 import { LIMITS } from './wait.ts'
 
-/** The members whose vote is missing, and the sentence that says what for. */
+/** The members that aren't voting, and the code of the message that explains the wait. */
 type Missing = { readonly silent: readonly Member[]; readonly code: 'wait.quorum' | 'wait.quorum.leave' }
 
 /**
- * A restart takes a vote for a moment, a member that leaves takes it for good: each other member has to vote
- * meanwhile.
+ * A restart removes a vote briefly and a removal does so permanently, so both wait until all other members
+ * vote.
  */
 export const waitQuorum = (input: PlanInput, server: Member, { silent, code }: Missing): Wait => {
   const voters = startedServers(input).length

@@ -3,8 +3,8 @@ import type { Member } from '../servers/members.ts'
 import { LIMITS } from './wait.ts'
 
 /**
- * Waits until a host can read its firewall again; the forecast goes on as if rules were there that nobody
- * wants, so that it lacks nothing.
+ * Waits until a host can read its firewall again. Plan prediction assumes outdated rules, so that the plan
+ * includes every step that may be needed.
  */
 export const waitUnread = ({ id, name, own: { firewall } }: Member): Wait => ({
   key: `unread@${id}`,

@@ -4,15 +4,12 @@ import type { Desired } from '../firewall/ruleset.ts'
 import { witnessNames } from '../firewall/witnesses.ts'
 import type { Member } from '../servers/members.ts'
 
-/**
- * What is added to the window of a trial before a person is asked: the host's own word that it took the rules
- * back has to arrive.
- */
+/** Added to the trial window before the operator is asked, so that the host's rollback report can arrive. */
 const GRACE_MS = 30_000
 
 /**
- * Waits until somebody has reached the host from outside through rules that are on trial; the host takes them
- * back by itself otherwise.
+ * Waits until a prober has reached the host through its trial rules. Otherwise the host rolls them back
+ * automatically.
  */
 export const waitWitness = (input: PlanInput, member: Member, wanted: Desired): Wait => ({
   key: `witness@${member.id}`,
@@ -26,7 +23,7 @@ export const waitWitness = (input: PlanInput, member: Member, wanted: Desired): 
   assume: { hosts: { [member.id]: { witnessed: wanted.rules } } },
 })
 
-/** A witness was turned away where it had to get through: nothing goes on until a person says so. */
+/** A prober was blocked on a required port, so nothing continues until the operator decides. */
 export const waitDoubt = (member: Member, doubt: Said): Wait => ({
   key: `doubt@${member.id}`,
   reason: doubt,

@@ -17,7 +17,7 @@ import { stepOf } from '../actions/step-of.ts'
 
 const minutes = (count: number): Ms => count * 60_000
 
-/** How long each kind of wait lasts before a person is asked. */
+/** How long each kind of wait may last before the operator is asked. */
 export const LIMITS = {
   offline: minutes(30),
   offlineDeletion: minutes(2),
@@ -29,7 +29,10 @@ export const LIMITS = {
   node: minutes(5),
   member: minutes(7),
   quorum: minutes(10),
-  /** Sooner than `member`: who is silent is said before who can not vote without them. */
+  /**
+   * Shorter than `member`, so that unreachable hosts are reported before the servers that can't vote without
+   * them.
+   */
   lostQuorum: minutes(6),
   ca: minutes(10),
   finding: minutes(2),
@@ -38,7 +41,7 @@ export const LIMITS = {
 
 const assumeHost = (id: HostId, facts: Partial<HostFacts>): ViewPatch => ({ hosts: { [id]: facts } })
 
-/** Waits for an agent that is not connected; the forecast goes on with the host as it was last seen. */
+/** Waits for an offline Drover agent. Plan prediction continues with the host as it was last seen. */
 export const waitOffline = ({ id, name, own, heard }: Member): Wait => ({
   key: `offline@${id}`,
   reason: say('wait.offline', { host: name }),
@@ -48,7 +51,7 @@ export const waitOffline = ({ id, name, own, heard }: Member): Wait => ({
   assume: assumeHost(id, { ...own, ...heard }),
 })
 
-/** Waits until a person has said which of two machines with one key is the host. */
+/** Waits until the operator has decided which of two machines with the same key is the real host. */
 export const waitClone = ({ id, name, own, heard }: Member): Wait => ({
   key: `clone@${id}`,
   reason: say('wait.clone'),
@@ -59,21 +62,21 @@ export const waitClone = ({ id, name, own, heard }: Member): Wait => ({
 })
 
 /**
- * A deletion waits for hosts that are away as well, but not long: its forecast was approved by somebody who
- * is there, and who can bring the host back or keep the cluster.
+ * A cluster deletion waits only briefly for offline hosts. The operator who approved it is present, and can
+ * bring the host back or keep the cluster.
  */
 export const inDeletion = (wait: Wait): Wait =>
   wait.reason.code === 'wait.offline'
     ? { ...wait, reason: say('wait.offline.deletion', wait.reason.args), limit: LIMITS.offlineDeletion }
     : wait
 
-/** A host that leaves is waited for: what runs on it nobody else can stop. */
+/** A leaving host that is offline is waited for, because nothing else can stop its k3s. */
 export const inLeaving = (wait: Wait): Wait =>
   wait.reason.code === 'wait.offline'
     ? { ...wait, reason: say('wait.leave.offline', wait.reason.args), limit: LIMITS.offlineDeletion }
     : wait
 
-/** Waits for newer facts of a host that is connected. */
+/** Waits for fresh facts from an online host. */
 export const waitStale = ({ id, name, online, own, seenAt, heard }: Member, now: Time): Wait => ({
   key: `stale@${id}`,
   reason: say('wait.stale', {
@@ -87,8 +90,8 @@ export const waitStale = ({ id, name, online, own, seenAt, heard }: Member, now:
 })
 
 /**
- * What keeps a host from being planned on: a copy of it, not connected, or facts too old; null where nothing
- * does.
+ * Returns the wait for a host that is cloned, offline or has stale facts. Null if actions can be planned for
+ * it.
  */
 export const waitReach = (input: PlanInput, member: Member): Wait | null => {
   if (member.clone === true) return waitClone(member)
@@ -110,8 +113,8 @@ export const waitClaim = (input: PlanInput, { id, name }: Member): Wait => {
 }
 
 /**
- * Waits until binary and settings are where they belong; the forecast never comes to assume it, since both
- * are actions.
+ * Waits until a host has its start prerequisites. Plan prediction assumes nothing here, because actions
+ * provide them.
  */
 export const waitPrepared = (input: PlanInput, { id, name }: Member, what: string): Wait => ({
   key: `prepared@${id}`,
@@ -122,14 +125,14 @@ export const waitPrepared = (input: PlanInput, { id, name }: Member, what: strin
   assume: {},
 })
 
-/** A unit that is starting is up once its API answers or its Node is Ready. */
+/** A starting k3s unit counts as up once its API responds or its Node is Ready. */
 const assumeStarted = ({ own: { k3s } }: Member): Partial<HostFacts> =>
   k3s?.state === 'starting' ? { k3s: { ...k3s, state: 'active' } } : {}
 
-/** Only what was started can come up: until then other waits and actions have to come first. */
+/** Only a k3s that was started can come up. Until then, other waits and actions come first. */
 const isStarted = ({ own: { k3s } }: Member): boolean => k3s?.state === 'starting' || k3s?.state === 'active'
 
-/** Waits until the API server answers. */
+/** Waits until the API server responds. */
 export const waitApi = (member: Member): Wait => ({
   key: `api@${member.id}`,
   reason: say('wait.api', { host: member.name }),
@@ -141,7 +144,7 @@ export const waitApi = (member: Member): Wait => ({
     : {},
 })
 
-/** Waits until the kubelet of a host is Ready. */
+/** Waits until a host's Node is Ready. */
 export const waitNode = (member: Member): Wait => ({
   key: `node@${member.id}`,
   reason: say('wait.node', { host: member.name }),
@@ -151,7 +154,7 @@ export const waitNode = (member: Member): Wait => ({
   assume: assumeHost(member.id, { ...assumeStarted(member), node: 'ready' }),
 })
 
-/** Waits until a host whose k3s is up has a Node. */
+/** Waits until a host whose k3s is up has registered its Node. */
 export const waitRegistered = (member: Member): Wait => ({
   key: `registered@${member.id}`,
   reason: say('wait.registered', { host: member.name }),
@@ -161,7 +164,7 @@ export const waitRegistered = (member: Member): Wait => ({
   assume: assumeHost(member.id, { given: [] }),
 })
 
-/** Waits until the etcd member of a server votes. */
+/** Waits until a server's etcd member votes. */
 export const waitMember = (member: Member): Wait => ({
   key: `member@${member.id}`,
   reason: say('wait.member', { host: member.name }),
@@ -172,8 +175,8 @@ export const waitMember = (member: Member): Wait => ({
 })
 
 /**
- * Waits until all servers tell one CA: whoever joins sends its token only to a server with that one. Null
- * where they do.
+ * Waits until all servers report the same CA, because a joining host sends its token only to a server with
+ * that CA. Null if they already do.
  */
 export const waitCa = ({ view: { facts } }: PlanInput): Wait | null => {
   const [other, awaited] = [facts.otherCa?.value ?? null, facts.awaitedCa?.value ?? null]
@@ -189,7 +192,7 @@ export const waitCa = ({ view: { facts } }: PlanInput): Wait | null => {
   }
 }
 
-/** Waits until a server has the shared address, before the first agents join. */
+/** Waits until a server holds the virtual IP, before the first agents join. */
 export const waitVip = ({ spec: { vip } }: PlanInput, { id, own }: Member): Wait => ({
   key: `vip@${id}`,
   reason: say('wait.vip', { address: vip?.address ?? '' }),
@@ -199,7 +202,7 @@ export const waitVip = ({ spec: { vip } }: PlanInput, { id, own }: Member): Wait
   assume: assumeHost(id, { vip: { ...own.vip, holds: true } }),
 })
 
-/** Waits until a server has been restarted, before an agent starts. */
+/** Makes an agent wait until a server has restarted. */
 export const waitServerFirst = (agent: Member, { name }: Member): Wait => ({
   key: `after-servers@${agent.id}`,
   reason: say('wait.server-first', { server: name }),
@@ -211,7 +214,7 @@ export const waitServerFirst = (agent: Member, { name }: Member): Wait => ({
 
 const kindOf = (order: OpenOrder): string => order.key.slice(0, order.key.indexOf('@'))
 
-/** Waits for an order in flight, and after its end for facts that are newer than it. */
+/** Waits for an order in flight, and then for facts newer than its end. */
 export const waitOrder = (order: OpenOrder, host: HostView | undefined): Wait => {
   const kind = kindOf(order)
   const isSilent = host?.online.value === false
@@ -225,7 +228,7 @@ export const waitOrder = (order: OpenOrder, host: HostView | undefined): Wait =>
   }
 }
 
-/** The waits that have lasted longer than their limit. */
+/** Returns the waits that have exceeded their time limit. */
 export const expiredWaits = (
   waits: readonly Wait[],
   since: PlanInput['waiting'],

@@ -14,7 +14,7 @@ const wrongManifest = (text: string): string | null => {
 
 type Field = keyof AddonSpec
 
-/** What every chart takes. */
+/** The fields that every chart add-on accepts. */
 const OF_CHARTS: readonly Field[] = ['name', 'version', 'chart', 'values']
 const OF_MANIFESTS: readonly Field[] = ['name', 'manifest']
 
@@ -63,9 +63,9 @@ const wrongWith = (addon: AddonSpec, all: readonly AddonSpec[], at: number): rea
   ]
 }
 
-/** Add-ons must be such as k3s can apply, each by a name of its own. */
+/** Checks that add-ons have unique names and that k3s can apply them. */
 export const checkAddons = ({ addons = [] }: ClusterSpec): readonly Wrong[] => {
-  // Several add-ons can name one file, so the limit of the request doesn't hold this.
+  // Several add-ons can name the same file, so the request size limit doesn't bound this total.
   const total = addons.reduce((sum, { manifest = '' }) => sum + manifest.length, 0)
   return total > MAX_SPEC_REQUEST
     ? [{ path: ['addons'], reason: 'its manifests together are larger than 1 MiB: apply some with kubectl' }]

@@ -6,14 +6,13 @@ import { backendPath, overlayOf } from '../overlay.ts'
 type Firewall = NonNullable<ClusterSpec['firewall']>
 
 /**
- * Ports that would hand the cluster to whoever reaches them: etcd, kubelet, VXLAN, k3s's own registry.
- * WireGuard answers nobody without a key.
+ * Ports that would give control of the cluster to anyone who reaches them: etcd, kubelet, VXLAN and k3s's
+ * registry. WireGuard isn't listed, because it ignores peers without a key.
  */
 const NEVER_OPEN = { tcp: [2379, 2380, 5001, 10250], udp: [8472] } as const
 
 /**
- * The pod networks that arrive as they are, not wrapped between nodes, cannot be told from strangers'
- * packets.
+ * With these flannel backends, pod traffic isn't encapsulated and can't be told apart from outside traffic.
  */
 const UNGUARDED: readonly unknown[] = ['host-gw', 'none']
 
@@ -22,7 +21,7 @@ const boundsOf = (port: number | string): readonly [first: number, last: number]
   return [first, last]
 }
 
-/** An address with the length of its network is one or the other. */
+/** A CIDR with host bits set could mean the single address or its network. */
 const eitherOf = (text: string): string => {
   const [address = ''] = text.split('/')
   const alone = `${address}/${address.includes(':') ? '128' : '32'}`
@@ -95,8 +94,8 @@ const checkBackend = (spec: ClusterSpec): readonly Wrong[] => {
 }
 
 /**
- * Networks and ports of the firewall that make no sense, that would hand the cluster to anyone, or that the
- * pod network does not go with.
+ * Rejects firewall networks and ports that are invalid or would expose the cluster, and pod networks that
+ * don't work with a firewall.
  */
 export const checkFirewall = (spec: ClusterSpec): readonly Wrong[] => [
   ...checkAdmins(spec),

@@ -66,8 +66,8 @@ const checkRepair = ({ repair, servers }: ClusterSpec): readonly Wrong[] =>
       ]
 
 /**
- * Hosts named twice or in both roles, names that contradict the count, agents that nothing selects, more
- * servers than the datastore bears.
+ * Rejects hosts named twice or in both roles, a count that contradicts the names, agents without names or a
+ * selector, and several servers on SQLite.
  */
 export const checkHosts = (spec: ClusterSpec): readonly Wrong[] => [
   ...checkServers(spec),

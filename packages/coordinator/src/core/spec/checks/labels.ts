@@ -31,7 +31,7 @@ const ofPart = (part: Part | undefined, path: Path): readonly Wrong[] => {
   ]
 }
 
-/** Labels and taints that a kubelet may not give its own Node, and taints given twice. */
+/** Rejects labels and taints that a kubelet may not set on its own Node, and duplicate taints. */
 export const checkLabels = ({ servers, agents, nodes = {} }: ClusterSpec): readonly Wrong[] => [
   ...ofPart(servers, ['servers']),
   ...ofPart(agents, ['agents']),

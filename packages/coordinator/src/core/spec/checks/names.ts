@@ -15,13 +15,13 @@ const NOWHERE: readonly string[] = [
 const HOST_NAME =
   /^(?=.{1,253}$)[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?(?:\.[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?)*$/i
 
-/** Why an address is none that other machines can use; null where it is one. */
+/** Returns why other machines can't use an address, or null if they can. */
 export const whyNowhere = (ip: string): string | null =>
   NOWHERE.some((range) => overlaps(range, `${ip}/${ip.includes(':') ? '128' : '32'}`))
     ? "can't be reached from other machines"
     : null
 
-/** Why a word is no address or name that other machines can use; null where it is one. */
+/** Returns why a string isn't an address or hostname that other machines can use, or null if it is. */
 const reasonAgainst = (text: string): string | null => {
   if (parseAddress(text) !== null) return whyNowhere(text)
   if (/^[^:]+:\d+$/.test(text)) return 'must not have a port: the API is always on 6443'
@@ -39,8 +39,8 @@ const check = (path: Path, text: string): readonly Wrong[] => {
 }
 
 /**
- * The API endpoint and the names on its certificate must be such as others can use; a name may begin with
- * `*.`.
+ * Checks that the API endpoint and the certificate's SANs are usable from other machines. A SAN may start
+ * with `*.`.
  */
 export const checkNames = ({ apiEndpoint, tlsSans }: ClusterSpec): readonly Wrong[] => [
   ...(apiEndpoint === undefined ? [] : check(['apiEndpoint'], apiEndpoint)),

@@ -13,7 +13,10 @@ const RESERVED: readonly (readonly [cidr: string, what: string])[] = [
   ['ff00::/8', 'is multicast'],
 ]
 
-/** The least that is of use: k3s gives each node a /24 (IPv6: /64) of pods, and services a range of their own. */
+/**
+ * The longest usable prefixes. k3s gives each node a /24 (IPv6: /64) for pods, and services need a range of
+ * their own.
+ */
 const LARGEST_PREFIX = {
   pods: { 4: 24, 6: 64 },
   services: { 4: 28, 6: 124 },
@@ -80,7 +83,7 @@ const twoBackends = (spec: ClusterSpec): readonly Wrong[] =>
         ]
   })
 
-/** Ranges that no cluster can use, that overlap each other, or that are of two families. */
+/** Rejects network ranges that are unusable, overlap each other or mix IP families. */
 export const checkNetwork = (spec: ClusterSpec): readonly Wrong[] => {
   const { pods, services, node = '', external = '' } = spec.network
   const wrong: Wrong[] = [

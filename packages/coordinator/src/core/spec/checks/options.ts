@@ -109,8 +109,8 @@ const checkDns = (spec: ClusterSpec): readonly Wrong[] =>
   })
 
 /**
- * Options that k3s does not know, that Drover owns, of the wrong type, for the other role, or with values
- * that are not let through.
+ * Rejects k3s options that are unknown, set by Drover, of the wrong type, for the other role, or have a value
+ * that isn't allowed.
  */
 export const checkOptions = (spec: ClusterSpec): readonly Wrong[] => [
   ...FIELDS.flatMap((field) =>

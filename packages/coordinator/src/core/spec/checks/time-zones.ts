@@ -1,7 +1,7 @@
 import { type ClusterSpec, wallClockOf } from '@drover/protocol'
 import type { Wrong } from '../fault.ts'
 
-/** Time zones that don't exist, of schedules and windows. */
+/** Rejects unknown time zones in the snapshot schedule and the maintenance window. */
 export const checkTimeZones = ({ snapshots, upgrade }: ClusterSpec): readonly Wrong[] =>
   [
     { path: ['snapshots', 'timeZone'], value: snapshots === false ? undefined : snapshots.timeZone },

@@ -2,9 +2,9 @@ import { compareVersions } from '@drover/protocol'
 import type { ClusterSpec } from '@drover/protocol'
 import type { Wrong } from '../fault.ts'
 
-/** Drover's table of options holds from here on. */
+/** The oldest k3s version that Drover's option table covers. */
 const FLOOR = 'v1.32.4+k3s1'
-/** Versions with a fault of their own, and what it is. */
+/** k3s versions with a known defect, and the reason to avoid them. */
 const KNOWN_BAD: readonly { readonly from: string; readonly to: string; readonly why: string }[] = [
   {
     from: 'v1.32.0+k3s1',
@@ -13,7 +13,7 @@ const KNOWN_BAD: readonly { readonly from: string; readonly to: string; readonly
   },
 ]
 
-/** Versions that are too old or known to be bad, and an image list without the hash of its binary. */
+/** Rejects k3s versions that are too old or known to be bad. */
 export const checkVersion = ({ k3s: { version } }: ClusterSpec): readonly Wrong[] => {
   const path = ['k3s', 'version']
   const bad = KNOWN_BAD.find(

@@ -12,7 +12,10 @@ const reasonAgainst = ({ network }: ClusterSpec, address: string): string | null
     : `lies outside of network.node ${network.node ?? ''}, where the servers have their addresses`
 }
 
-/** The one address of the API must be one that a server could have, and the cluster doesn't use otherwise. */
+/**
+ * Checks that the virtual IP is an address that a server could have, and that the cluster doesn't already use
+ * it.
+ */
 export const checkVip = (spec: ClusterSpec): readonly Wrong[] => {
   const address = spec.vip?.address
   const reason = address === undefined ? null : reasonAgainst(spec, address)

@@ -1,6 +1,6 @@
 import { mergeCidrs, parseAddress, parseCidr } from '@drover/protocol'
 
-/** Bits of a netmask such as 255.255.255.0; null for what is none. */
+/** Returns the prefix length of a netmask such as 255.255.255.0, or null if it isn't one. */
 const bitsOfMask = (mask: string): number | null => {
   const address = parseAddress(mask)
   if (address?.family !== 4) return null
@@ -8,14 +8,14 @@ const bitsOfMask = (mask: string): number | null => {
   return /^1+0*$/.test(bits) ? bits.lastIndexOf('1') + 1 : null
 }
 
-/** The text with a netmask turned into a number of bits. */
+/** Replaces a netmask in the text with its prefix length. */
 const withBits = (text: string): string => {
   const [address = '', mask = '', ...more] = text.trim().split(/\s*\/\s*|\s+/)
   const bits = more.length === 0 ? (bitsOfMask(mask) ?? mask) : ''
   return `${address}/${String(bits)}`
 }
 
-/** The network that an address lies in, for `10.0.0.11/24` and `10.0.0.0/255.255.255.0`. */
+/** Normalizes forms such as `10.0.0.11/24` and `10.0.0.0/255.255.255.0` to the network's CIDR. */
 export const networkMeant = (value: unknown): unknown => {
   if (typeof value !== 'string') return value
   const text = withBits(value)
@@ -25,8 +25,8 @@ export const networkMeant = (value: unknown): unknown => {
 }
 
 /**
- * A network that may come in: a single address is one too. With bits of a host it could be the address or its
- * network, so it stays.
+ * Normalizes an admin network, turning a single address into a /32 or /128. A CIDR with host bits is
+ * ambiguous, so those bits are kept.
  */
 export const admittedMeant = (value: unknown): unknown => {
   if (typeof value !== 'string') return value
@@ -36,7 +36,7 @@ export const admittedMeant = (value: unknown): unknown => {
   return parseCidr(text) === null ? value : text
 }
 
-/** The address alone, for `192.168.20.225/24` and `192.168.20.225/32`. */
+/** Strips the prefix length from an address such as `192.168.20.225/24`. */
 export const addressMeant = (value: unknown): unknown => {
   const cidr = typeof value === 'string' ? parseCidr(value.trim()) : null
   return cidr === null || typeof value !== 'string' ? value : value.trim().replace(/\/.*$/, '')

@@ -5,14 +5,14 @@ import { splitAtCommas, switchMeant } from './shorthands.ts'
 const wordMeant = (option: Option, word: string): string =>
   option.choices?.find((choice) => choice.toLowerCase() === word.toLowerCase()) ?? word
 
-/** `--max-pods=200` and `max-pods: 200` are `max-pods=200`. */
+/** Normalizes `--max-pods=200` and `max-pods: 200` to `max-pods=200`. */
 const argsMeant = (value: unknown): readonly unknown[] => {
   if (typeof value === 'string') return [value.replace(/^--?(?=[a-z])/, '')]
   if (typeof value !== 'object' || value === null) return [value]
   return Object.entries(value).map(([flag, one]) => `${flag.replace(/^--?/, '')}=${String(one)}`)
 }
 
-/** Words with commas between them, as k3s takes them on its command line. */
+/** Accepts comma-separated values, as k3s does on its command line. */
 const listMeant = (option: Option, value: unknown): unknown => {
   const whole = typeof value === 'string' && option.args === undefined ? splitAtCommas(value) : [value].flat()
   const words = option.args === undefined ? whole : whole.flatMap(argsMeant)
@@ -25,7 +25,7 @@ const textMeant = (option: Option, text: unknown): unknown => {
   return typeof text === 'string' ? wordMeant(option, text) : text
 }
 
-/** What the value of a k3s option means; `source` is how a number or switch stands in the text. */
+/** Normalizes a k3s option's value to its type. `source` is the original text of a number or boolean. */
 export const optionMeant = (name: string, value: unknown, source: string | null): unknown => {
   const option = findOption(name, '')
   if (option?.type === 'bool') return switchMeant(value)

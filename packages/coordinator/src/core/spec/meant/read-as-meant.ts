@@ -6,10 +6,10 @@ import { bare, unwrapped } from '../schema-keys.ts'
 import { optionMeant } from './option-meant.ts'
 import { shorthandMeant } from './shorthands.ts'
 
-/** A field that was written in a short or another way, and what it was read as. */
+/** A field that was written in a shorthand or alternative form, and its normalized value. */
 export type Understood = { readonly path: Path; readonly typed: unknown; readonly read: unknown }
 
-/** `typed`: each number, switch or null as it stands in the text, by its path as JSON. */
+/** `typed` has the original text of each number, boolean and null, keyed by its path as JSON. */
 type Reading = { readonly typed: ReadonlyMap<string, string | undefined>; readonly understood: Understood[] }
 
 const OPTIONS: readonly string[] = ['options', 'serverOptions', 'agentOptions']
@@ -19,7 +19,9 @@ const kindOf = (schema: unknown): string => (schema instanceof z.ZodType ? schem
 const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
 
-/** Collects them in one pass, because a look-up in the document searches all keys of a section. */
+/**
+ * Collects the original texts in one pass, because each look-up in the document scans all keys of a section.
+ */
 const typedIn = (node: unknown, path: Path): readonly (readonly [string, string | undefined])[] => {
   if (isSeq(node)) return node.items.flatMap((item, at) => typedIn(item, [...path, at]))
   if (isMap(node)) return node.items.flatMap(({ key, value }) => typedIn(value, [...path, String(key)]))
@@ -33,7 +35,7 @@ const listOf = (value: unknown): readonly unknown[] => {
   return typeof value === 'string' ? value.split(/[\s,]+/).filter((word) => word !== '') : [value]
 }
 
-/** `010` is 8 to some and 10 to others, so it stays a word. */
+/** `010` could be 8 or 10, so it stays a string. */
 const numberMeant = (value: unknown, source: string | null): unknown => {
   const text = typeof value === 'string' ? value : (source ?? '')
   if (/^0\d/.test(text) && Number.parseInt(text, 8) !== Number(text)) return text
@@ -61,7 +63,7 @@ const entriesMeant = (
     }),
   )
 
-/** A label with nothing behind it has an empty value. */
+/** A label without a value gets the empty string. */
 const withTexts = (schema: unknown, value: Readonly<Record<string, unknown>>): typeof value =>
   kindOf(schema) === 'string'
     ? Object.fromEntries(Object.entries(value).map(([key, one]) => [key, one ?? '']))
@@ -80,7 +82,10 @@ const partsMeant = (reading: Reading, path: Path, [schema, value]: readonly [unk
   return scalarMeant(reading, path, [schema, value])
 }
 
-/** A key with nothing behind it: a section of which every line is a comment; undefined leaves it out. */
+/**
+ * Handles a key without a value, such as a section that is entirely commented out. Returning undefined omits
+ * it.
+ */
 const emptyMeant = (reading: Reading, path: Path, schema: unknown): unknown => {
   if (schema === undefined) return null
   if (kindOf(schema) === 'object') return {}
@@ -100,8 +105,8 @@ const meant = (reading: Reading, path: Path, [schema, value]: readonly [unknown,
 }
 
 /**
- * What a spec means, where its fields have one meaning but another form than the schema asks for: `"3"` for a
- * number, one word for a list, `role=server` for labels. Whatever has the right form stays as it is.
+ * Normalizes fields that are unambiguous but not in the schema's form, such as `"3"` for a number, one value
+ * for a list, or `role=server` for labels. Valid fields stay unchanged.
  */
 export const readAsMeant = (
   source: Source,

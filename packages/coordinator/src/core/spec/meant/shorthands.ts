@@ -2,7 +2,7 @@ import { addressMeant, admittedMeant, networkMeant } from './networks.ts'
 
 type Reader = (value: unknown) => unknown
 
-/** A release tag without its `v`, from a URL, or as images are tagged. */
+/** Accepts a release tag without its `v`, inside a URL, or in image tag form. */
 const versionMeant: Reader = (value) => {
   if (typeof value !== 'string') return value
   const found = /(?:^|\/)v?(\d+\.\d+\.\d+)(?:\+|%2B|-|_| )k3s(\d+)$/i.exec(value.trim())
@@ -19,17 +19,17 @@ const namesMeant: Reader = (value) => {
     : value
 }
 
-/** `servers: node-1`, `servers: [node-1, node-2]`, `servers: 3`. */
+/** Accepts `servers: node-1`, `servers: [node-1, node-2]` and `servers: 3`. */
 const hostsMeant: Reader = (value) => {
   if (typeof value === 'number' || (typeof value === 'string' && /^\d+$/.test(value)))
     return { count: Number(value) }
   return namesMeant(value)
 }
 
-/** The words between commas, without spaces around them. */
+/** Splits a text at commas and trims each part. */
 export const splitAtCommas = (text: string): string[] => text.split(',').map((word) => word.trim())
 
-/** `role=server,site=a`, as kubectl and `drover install-line` take labels. */
+/** Accepts labels as `role=server,site=a`, the form that kubectl and `drover install-line` take. */
 const labelsMeant: Reader = (value) => {
   const words = (Array.isArray(value) ? value : [value]).flatMap((word: unknown) =>
     typeof word === 'string' ? splitAtCommas(word) : [null],
@@ -40,7 +40,7 @@ const labelsMeant: Reader = (value) => {
     : value
 }
 
-/** `key=value:NoSchedule`, as kubectl takes taints. */
+/** Accepts a taint as `key=value:NoSchedule`, the form that kubectl takes. */
 const taintMeant: Reader = (value) => {
   const found = typeof value === 'string' ? /^([^=:\s]+)(?:=([^=:\s]*))?:(\w+)$/.exec(value) : null
   if (found === null) return value
@@ -57,7 +57,7 @@ const SWITCH: Readonly<Record<string, boolean>> = {
   off: false,
 }
 
-/** `yes` and `no`, which are words in YAML 1.2, where only true or false can be meant. */
+/** Accepts `yes`, `no`, `on` and `off` for a boolean field. YAML 1.2 reads them as strings. */
 export const switchMeant: Reader = (value) => {
   const word = typeof value === 'string' ? value.toLowerCase() : ''
   return Object.hasOwn(SWITCH, word) ? SWITCH[word] : value
@@ -68,7 +68,7 @@ const snapshotsMeant: Reader = (value) => {
   return meant === true ? {} : meant
 }
 
-/** Short or other ways to write a field, by its path; `*` is any key or place in a list. */
+/** The shorthand normalizer of each field, by path. `*` stands for any key or list index. */
 const READERS: Readonly<Record<string, Reader>> = {
   k3s: (value) => (typeof value === 'string' && /^[\w.+%-]+$/.test(value) ? { version: value } : value),
   'k3s.version': versionMeant,
@@ -91,6 +91,6 @@ const READERS: Readonly<Record<string, Reader>> = {
   'addons.*': (value) => (typeof value === 'string' ? { name: value } : value),
 }
 
-/** What a field means that is written in a short or another way; anything else as it is. */
+/** Expands a field's shorthand form, and returns any other value unchanged. */
 export const shorthandMeant = (path: string, value: unknown): unknown =>
   Object.hasOwn(READERS, path) ? READERS[path]?.(value) : value

@@ -2,7 +2,7 @@ import { type Finding, say } from '@drover/protocol'
 import { lineOf, type Source } from '../fault.ts'
 import type { Understood } from './read-as-meant.ts'
 
-/** A value as it may stand in a spec, on one line. */
+/** Formats a value as one line of YAML. */
 const flow = (value: unknown): string => {
   if (Array.isArray(value)) return `[${value.map(flow).join(', ')}]`
   if (typeof value !== 'object' || value === null) return String(value)
@@ -17,7 +17,7 @@ const shortened = (value: unknown): string => {
   return text.length > MOST ? `${text.slice(0, MOST)}…` : text
 }
 
-/** What the plan says of fields that were read as meant. */
+/** Returns a plan note for each field that was normalized. */
 export const understoodFindings = (source: Source, understood: readonly Understood[]): readonly Finding[] =>
   understood.map(({ path, typed, read }) => {
     const at = { line: lineOf(source, path), field: path.map(String).join('.') }

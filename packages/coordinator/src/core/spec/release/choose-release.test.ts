@@ -7,7 +7,7 @@ const URL = 'https://update.example/stable'
 const silent: Upstream = { url: URL, version: null, failure: 'no answer within 3 s' }
 const says = (version: string): Upstream => ({ url: URL, version })
 
-/** What the plan says of the choice, with its level, or why there is none. */
+/** Returns the chosen version with its note and level, or null with the reason. */
 const told = (
   word: string,
   releases: Partial<Releases>,

@@ -1,38 +1,38 @@
 import { compareVersions, type Finding, type Said, say } from '@drover/protocol'
 import type { ReleaseAsked } from './release-asked.ts'
 
-/** The release that a word stands for, and what the plan says of it. */
+/** The release that a version alias resolves to, with the note for the plan. */
 export type FoundRelease = { readonly word: string; readonly version: string; readonly note: Finding }
 
-/** The same; or why there is none. */
+/** The release that a version alias resolves to, or the reason why there is none. */
 export type Release =
   | FoundRelease
   | { readonly word: string; readonly version: null; readonly reason: string }
 
-/** Who was asked what a word means now, and the release, or why it was not found out. */
+/** The result of looking up a version alias upstream: the URL, and the release or the failure. */
 export type Upstream = { readonly url: string } & (
   | { readonly version: string }
   | {
       readonly version: null
       readonly failure: string
-      /** The stable release, where that was told instead. */
+      /** The stable release, if upstream returned that instead. */
       readonly stable?: string
     }
 )
 
-/** What a release is chosen from. */
+/** The sources from which a version alias is resolved. */
 export type Releases = {
-  /** The version that was approved for the same word; null: none was. */
+  /** The version previously approved for the same alias, or null. */
   readonly approved: string | null
-  /** Somebody wants a newer one, if there is any. */
+  /** True if the user asked for a newer release. */
   readonly upgrade: boolean
   /** The versions whose binary is in the coordinator's cache. */
   readonly cached: readonly string[]
-  /** Null: nobody was asked. */
+  /** Null if upstream wasn't queried. */
   readonly upstream: Upstream | null
 }
 
-/** True where upstream has to say what the word means now. */
+/** True if the version alias must be looked up upstream. */
 export const asksUpstream = (
   { origin, isPinned }: ReleaseAsked,
   { approved, upgrade }: Pick<Releases, 'approved' | 'upgrade'>,
@@ -55,13 +55,13 @@ const saidOf = (word: string, version: string): Said => {
   return say(word === 'stable' ? 'spec.release.stable' : 'spec.release.latest', { version })
 }
 
-/** True for a version that the word may stand for. */
+/** True if the alias could stand for this version. */
 const isOf = (word: string, version: string): boolean =>
   lineOf(word) === null || version.startsWith(`${word}.`) || version.startsWith(`${word}+`)
 
 const newest = (versions: readonly string[]): string | undefined => versions.toSorted(compareVersions).at(-1)
 
-/** Why nothing was found, and which releases there are. */
+/** Explains why no release was found, and which ones are available. */
 const reasonFor = (word: string, { cached, upstream }: Releases): string => {
   const [line, other] = [lineOf(word), newest(cached)]
   const has = `the coordinator's cache has no k3s${line === null ? '' : ` ${line}`}${other === undefined ? '' : ` (the newest there is ${other})`}`
@@ -72,7 +72,7 @@ const reasonFor = (word: string, { cached, upstream }: Releases): string => {
     : `isn't a release of k3s that ${upstream.url} knows, and ${has}. The stable release is ${upstream.stable}`
 }
 
-/** What upstream says, else the newest in the cache. */
+/** Uses the upstream release, or else the newest matching one in the cache. */
 const find = (word: string, releases: Releases): Release => {
   const { cached, upstream } = releases
   if (upstream !== null && upstream.version !== null)
@@ -85,8 +85,8 @@ const find = (word: string, releases: Releases): Release => {
 }
 
 /**
- * The release that a word stands for. What was approved for it stays until somebody asks for a newer one, and
- * is never left for an older one.
+ * Resolves a version alias to a release. The approved release stays until the user asks for an upgrade, and
+ * is never replaced by an older one.
  */
 export const chooseRelease = ({ word, isPinned }: ReleaseAsked, releases: Releases): Release => {
   const { approved, upgrade, upstream } = releases

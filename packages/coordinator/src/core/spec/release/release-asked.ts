@@ -1,18 +1,18 @@
 import * as z from 'zod'
 
-/** What a spec says for `k3s.version` where that is no release tag, and what the choice of one depends on. */
+/** A `k3s.version` that is an alias instead of a release tag, with the spec fields needed to resolve it. */
 export type ReleaseAsked = {
-  /** `latest`, `stable`, `v1.36` or `v1.36.2`. */
+  /** The normalized alias: `latest`, `stable`, `v1.36` or `v1.36.2`. */
   readonly word: string
-  /** The same as it stands in the spec. */
+  /** The alias as written in the spec. */
   readonly typed: string
   readonly cluster: string
   readonly origin: 'release' | 'cache' | 'file'
-  /** The spec names files by their hashes, and those belong to one release. */
+  /** True if the spec pins files by hash, which ties it to one release. */
   readonly isPinned: boolean
 }
 
-/** `Stable`, `1.36`, `v1.36.x`, `1.36.2`, or a channel by its URL; null for anything else. */
+/** Normalizes `Stable`, `1.36`, `v1.36.x`, `1.36.2` or a channel URL. Returns null for anything else. */
 const wordOf = (text: string): string | null => {
   const word = text
     .trim()
@@ -23,7 +23,7 @@ const wordOf = (text: string): string | null => {
   return found === null ? null : `v${String(found[1])}${found[2] ?? ''}`
 }
 
-/** As far as it matters here; the rest of the spec may be wrong. */
+/** Only the fields needed to resolve the alias. The rest of the spec may be invalid. */
 const AskingSchema = z.object({
   cluster: z.string().catch(''),
   k3s: z.object({
@@ -34,7 +34,7 @@ const AskingSchema = z.object({
   }),
 })
 
-/** The release that a spec asks for by a word; null where it has a release tag, or nothing that can be meant. */
+/** Returns a spec's version alias, or null if it has a release tag or an unrecognized version. */
 export const releaseAskedIn = (spec: unknown): ReleaseAsked | null => {
   const { data } = AskingSchema.safeParse(spec)
   if (data === undefined) return null
@@ -44,7 +44,7 @@ export const releaseAskedIn = (spec: unknown): ReleaseAsked | null => {
   return word === null ? null : { word, typed: k3s.version, cluster, origin: k3s.origin, isPinned }
 }
 
-/** The same spec with a release tag instead of the word. */
+/** Returns the spec with its version alias replaced by a release tag. */
 export const withVersion = (spec: unknown, version: string): unknown => {
   const { k3s, ...others } = spec as { readonly k3s: object }
   return { ...others, k3s: { ...k3s, version } }

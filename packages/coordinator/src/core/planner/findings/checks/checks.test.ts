@@ -34,7 +34,7 @@ const results = (given: Given): readonly CheckResult[] => {
 const faultsOf = (code: CheckCode, given: Given): NonNullable<CheckResult['faults']> | null =>
   results(given).find((one) => one.code === code)?.faults ?? null
 
-/** For each check a host that fails it: how grave that is, and what people read first. */
+/** For each check, a host that fails it, with the expected severity and headline. */
 const FAILING: Readonly<Record<CheckCode, Given & { readonly level: string; readonly is: string }>> = {
   'finding.controllers': {
     traits: { controllers: ['cpuset', 'cpu', 'io', 'pids'], bootLine: '/boot/firmware/cmdline.txt' },

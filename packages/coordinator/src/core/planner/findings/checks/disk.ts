@@ -2,11 +2,11 @@ import { optionsFor } from '../../../spec/options.ts'
 import type { Check } from './check.ts'
 
 /**
- * Below `least` k3s does not live long: its binary unpacks to a few hundred MB and the kubelet evicts pods on
- * a full disk; below `good` there is little room for images.
+ * Below `least`, k3s soon fails: its binary unpacks to a few hundred MB and the kubelet evicts pods on a full
+ * disk. Below `good`, there is little room for images.
  */
 export const DISK_MB = { least: 2_048, good: 10_240 } as const
-/** A datastore whose fsync takes longer (p99) makes the API server slow. */
+/** A datastore with a slower p99 fsync makes the API server slow. */
 export const FSYNC_US = 10_000
 
 export const checkSpace: Check = ({ measured: { diskFreeMb: free } }) => {
@@ -30,7 +30,7 @@ export const checkNoexec: Check = ({ measured: { traits } }) => {
   return traits.data.noexec ? [['fatal', { point: traits.data.point }]] : []
 }
 
-/** containerd's overlay needs a file system below it that can carry one. */
+/** File systems that can't back containerd's overlayfs snapshotter. */
 const NO_OVERLAY = /^(?:overlay|nfs|cifs|smb|9p|vfat|exfat|fuse|ecryptfs)/
 
 export const checkFilesystem: Check = ({ measured: { filesystem }, spec, role }) => {

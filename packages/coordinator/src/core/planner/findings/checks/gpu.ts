@@ -12,7 +12,7 @@ export const checkNvidiaRuntime: Check = ({ measured: { traits } }) => {
   return traits.gpus.includes('nvidia') && !traits.nvidia.runtime ? [['note']] : []
 }
 
-/** Of a k3s that has never started nothing is known, and nothing wrong. */
+/** Passes if k3s has never started, because it hasn't looked for the NVIDIA runtime yet. */
 export const checkNvidiaRestart: Check = ({ measured: { traits }, role }) => {
   if (traits?.gpus === undefined || traits.nvidia === undefined) return null
   const { runtime, known } = traits.nvidia

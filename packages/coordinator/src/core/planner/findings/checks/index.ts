@@ -15,7 +15,7 @@ import { checkNvidiaRestart, checkNvidiaRuntime, checkPageSize } from './gpu.ts'
 import { checkCloudSetup, checkFirewall, checkOverlap, checkRoute, checkWebPorts } from './network.ts'
 import { checkForeignK3s, checkHostname, checkKubernetes, checkPorts, checkSelinux } from './others.ts'
 
-/** How each check of the list in `check-sentences.ts` is judged. */
+/** The implementation of each host check that the protocol lists in `CHECKS`. */
 export const JUDGES: Readonly<Record<CheckCode, Check>> = {
   'finding.controllers': checkControllers,
   'finding.cgroup': checkCgroup,

@@ -3,20 +3,19 @@ import { optionsFor } from '../../../spec/options.ts'
 import { overlayOf } from '../../../spec/overlay.ts'
 import type { Check } from './check.ts'
 
-/** What the k3s requirements page asks for. */
+/** The minimum memory from the k3s requirements page. */
 export const MEMORY_MB: Readonly<Record<Role, number>> = { server: 2_048, agent: 512 }
 /**
- * Beyond `fatal` certificates made on one host may not be valid yet on another; beyond `note` logs and leases
- * mislead.
+ * Beyond `fatal`, certificates issued on one host may not be valid yet on another. Beyond `note`, logs and
+ * leases become misleading.
  */
 const CLOCK_MS = { note: 30_000, fatal: 300_000 } as const
 
-/** k3s looks for these at its start and ends without them. */
+/** k3s exits at startup without these cgroup controllers. */
 const CONTROLLERS = ['cpu', 'cpuset', 'memory'] as const
 
 /**
- * Boot loaders of Raspberry Pis read the command line from a file of one line, others have it in GRUB's
- * settings.
+ * A Raspberry Pi reads its kernel command line from a one-line file. Other hosts have it in GRUB's settings.
  */
 const toTurnOn = (controller: string, file = '/etc/default/grub'): string => {
   const words = `${controller === 'memory' ? 'cgroup_memory=1 ' : ''}cgroup_enable=${controller}`
@@ -48,10 +47,10 @@ export const checkClock: Check = ({ measured: { clockOffsetMs: offset } }) => {
   return off <= CLOCK_MS.note ? [] : [[off > CLOCK_MS.fatal ? 'fatal' : 'note', { offset }]]
 }
 
-/** Above it etcd itself warns; what a clock is measured by takes some of it, too. */
+/** etcd itself warns above this skew. It also allows for the error of measuring a clock. */
 const APART_MS = 2_000
 
-/** Of two clocks the one that is further off is named, so that a pair is told once. */
+/** Reports only the clock with the larger offset, so that each pair is reported once. */
 export const checkClockApart: Check = ({ host, measured: { clockOffsetMs: own }, role, servers }) => {
   if (role === 'agent') return []
   const apart = servers.flatMap(({ name, measured }) => {
@@ -63,9 +62,9 @@ export const checkClockApart: Check = ({ host, measured: { clockOffsetMs: own },
   return most === undefined || most.ms <= APART_MS ? [] : [['note', most]]
 }
 
-/** What pods can't do without: in the kernel, loaded or to be loaded. */
+/** Kernel modules that pods need, whether built in, loaded or loadable. */
 const MODULES = ['overlay', 'br_netfilter', 'nf_conntrack', 'xt_comment']
-/** iptables works with the older tables of the kernel or the newer ones. */
+/** iptables works with either the legacy or the nftables kernel modules. */
 const TABLES = [['iptable_nat'], ['nf_tables', 'nft_compat']]
 
 export const checkModules: Check = ({ measured: { modules = {} }, spec }) => {
@@ -79,7 +78,7 @@ export const checkModules: Check = ({ measured: { modules = {} }, spec }) => {
   return missing.length === 0 ? [] : [['fatal', { missing: missing.join(', ') }]]
 }
 
-/** Twice what the kernel has by default. */
+/** Twice the kernel's default. */
 const INSTANCES = 256
 
 export const checkInotify: Check = ({ measured: { traits } }) => {

@@ -8,8 +8,8 @@ const rangesOf = ({ spec }: Checked): readonly (readonly [field: string, cidr: s
 ]
 
 /**
- * A network that the host is on may not touch a range. Of its other routes only one within a range matters:
- * k3s's own are more specific than a wider one.
+ * A network that the host is on must not overlap a cluster CIDR. Other routes matter only if they lie inside
+ * the CIDR, because k3s's own routes are more specific than a wider one.
  */
 const overlapping = (
   { measured }: Checked,
@@ -57,14 +57,14 @@ const toTurnOff = (other: string): string => {
     : 'take away the rule that drops everything else'
 }
 
-/** With a firewall in the spec another one is an error, which a finding of its own tells. */
+/** If the spec has a firewall, another active firewall is an error that a separate finding reports. */
 export const checkFirewall: Check = ({ host: { own, seenAt }, spec }) => {
   if (seenAt === null) return null
   const other = own.firewall.inCharge
   return other === null || spec.firewall !== undefined ? [] : [['asks', { other, command: toTurnOff(other) }]]
 }
 
-/** ServiceLB gives Traefik these ports of every host, before anything that listens there. */
+/** ServiceLB forwards these ports on every host to Traefik, ahead of any local listener. */
 const WEB = ['tcp/80', 'tcp/443']
 
 export const checkWebPorts: Check = ({ measured: { usedPorts }, spec }) => {

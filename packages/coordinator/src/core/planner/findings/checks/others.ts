@@ -21,7 +21,7 @@ export const checkPorts: Check = (of) => {
 export const checkForeignK3s: Check = ({ measured: { foreignK3s } }) =>
   foreignK3s.length === 0 ? [] : [['fatal', { what: foreignK3s.join(', ') }]]
 
-/** How each other Kubernetes is removed, by where its trace is. */
+/** The uninstall command of each other Kubernetes distribution, by the path that reveals it. */
 const REMOVERS = [
   ['/etc/kubernetes/', 'sudo kubeadm reset'],
   ['/var/lib/rancher/rke2/', 'sudo rke2-uninstall.sh'],

@@ -15,10 +15,10 @@ import {
 import { tooFewServers } from './near-servers.ts'
 import { compareGrades, type Grade, scoreHost } from './score-host.ts'
 
-/** Who becomes what, with reasons, who was second, and what speaks against it. */
+/** Each host's role, with the reasons, the runners-up and the findings. */
 export type Assigned = {
   readonly roles: ReadonlyMap<HostId, Role>
-  /** Members that the spec no longer means. */
+  /** The members that are no longer in the spec. */
   readonly leaving: ReadonlySet<HostId>
   readonly why: readonly Said[]
   readonly runnersUp: readonly Said[]
@@ -39,8 +39,8 @@ const roleLimit = (host: HostView, role: Role): Said =>
   say('finding.role-limit', { host: host.name, limit: host.mayBe, role })
 
 /**
- * A host named by the spec: taken whatever it measures, unless its join token forbids the role; who it is not
- * is said.
+ * Assigns the hosts that the spec names, regardless of hardware. An unknown or lost host, or one whose join
+ * token forbids the role, is a fatal finding.
  */
 const pin = (
   draft: Draft,
@@ -80,7 +80,7 @@ const byGrade = (a: Graded, b: Graded): number =>
   compareGrades(a.grade, b.grade) ||
   (a.host.name < b.host.name ? -1 : 1)
 
-/** The best of those in the failure domains that were picked from least often. */
+/** Repeatedly picks the best host from the failure domains used least so far. */
 const pickSpread = (
   pool: readonly Graded[],
   count: number,
@@ -101,7 +101,10 @@ const pickSpread = (
   return picked
 }
 
-/** Servers by grade among the free hosts that the selector matches; hosts that are wanted as agents come last. */
+/**
+ * Picks servers by score among the free hosts that match the selector. Hosts also selected as agents come
+ * last.
+ */
 const chooseServers = (input: SettleInput, draft: Draft, free: readonly Candidate[]): void => {
   const { select, count, spread } = input.spec.servers
   const missing =
@@ -134,7 +137,7 @@ const chooseServers = (input: SettleInput, draft: Draft, free: readonly Candidat
   draft.findings.push(...limited.map(({ id, host }) => finding('note', roleLimit(host, 'server'), [id])))
 }
 
-/** Said where the spec asks for more servers than there are hosts that can be one. */
+/** Reports a spec that asks for more servers than there are eligible hosts. */
 const findTooFew = (input: SettleInput, draft: Draft, all: readonly Candidate[]): void => {
   const { roles, leaving } = draft
   const have = [...roles].filter(([id, role]) => role === 'server' && !leaving.has(id)).length
@@ -160,10 +163,7 @@ const whyLeftOut = (input: SettleInput, one: Candidate): Said => {
   return mayTake(host, 'agent') ? say('finding.no-inventory', { host: host.name }) : roleLimit(host, 'agent')
 }
 
-/**
- * Hosts that a selector means but that are not taken, and why; what was said of a host that is named is not
- * said again.
- */
+/** Reports why hosts that match the agent selector weren't taken. Named hosts have already been reported. */
 const findLeftOut = (input: SettleInput, draft: Draft, all: readonly Candidate[]): void => {
   for (const one of all) {
     const isNamed = input.spec.agents?.names?.includes(one.host.name) === true
@@ -178,7 +178,10 @@ const isMeant = (input: SettleInput, one: Candidate, role: Role): boolean => {
   return names?.includes(one.host.name) ?? (select === undefined || matches(one.host, select))
 }
 
-/** Servers beyond the number of the spec: first those that do not vote, then the slowest, and the seed last. */
+/**
+ * Picks the servers to remove when there are more than the spec's count: non-voters first, then the slowest,
+ * and the first server last.
+ */
 const surplus = (
   input: SettleInput,
   draft: Draft,
@@ -201,7 +204,7 @@ const surplus = (
   return order.slice(0, stay.length - count).map(({ id }) => id)
 }
 
-/** Members of a cluster that exists keep their part; those that the spec no longer means leave. */
+/** Existing members keep their roles. Those no longer in the spec are marked as leaving. */
 const keepMembers = (input: SettleInput, draft: Draft, all: readonly Candidate[]): void => {
   const { previous, view } = input
   if (previous === null) return
@@ -216,7 +219,7 @@ const keepMembers = (input: SettleInput, draft: Draft, all: readonly Candidate[]
   for (const id of surplus(input, draft, known)) draft.leaving.add(id)
 }
 
-/** Roles from names, then labels, then hardware; members of a cluster that exists keep theirs. */
+/** Assigns roles by name, then by label, then by hardware. Existing members keep theirs. */
 export const assignRoles = (input: SettleInput): Assigned => {
   const draft: Draft = { roles: new Map(), leaving: new Set(), why: [], runnersUp: [], findings: [] }
   const all = candidatesOf(input.view)

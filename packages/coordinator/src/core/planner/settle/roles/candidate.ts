@@ -2,27 +2,27 @@ import { type HostId, type HostView, render, type Role, say, type Settled, type 
 import type { SettleInput } from '../settle-input.ts'
 import { isMeasured } from '../../servers/facts.ts'
 
-/** A host that could have a part in the cluster. */
+/** A host that could be given a role in the cluster. */
 export type Candidate = { readonly id: HostId; readonly host: HostView }
 
 const byName = (a: Candidate, b: Candidate): number => (a.host.name < b.host.name ? -1 : 1)
 
-/** All hosts of the view by name, so that the same hosts give the same choice. */
+/** Returns all hosts in the view sorted by name, so that the choice is deterministic. */
 export const candidatesOf = (view: View): readonly Candidate[] =>
   Object.entries(view.hosts)
     .map(([id, host]) => ({ id: id as HostId, host }))
     .toSorted(byName)
 
-/** The cluster that a host is bound to by an approval or by its claim; null where it is free. */
+/** Returns the cluster that owns a host through an approval or its claim, or null if it is free. */
 export const ownerOf = (host: HostView): string | null => host.cluster ?? host.own.claim?.cluster ?? null
 
-/** True for a host that a person has said to be gone for good, until nothing of the cluster is left on it. */
+/** True for a host that the operator declared permanently lost, until it has been cleaned up. */
 export const isLost = ({ previous }: Pick<SettleInput, 'previous'>, id: HostId): boolean =>
   Object.hasOwn(previous?.lost ?? {}, id)
 
 /**
- * True for a host that may be chosen: active, not another cluster's, and with an inventory that is new
- * enough.
+ * True if a host can be given a role: it is active, isn't lost or in another cluster, and has a fresh
+ * inventory.
  */
 export const isFree = (input: SettleInput, { id, host }: Candidate): boolean => {
   const owner = ownerOf(host)
@@ -34,16 +34,16 @@ export const isFree = (input: SettleInput, { id, host }: Candidate): boolean => 
   )
 }
 
-/** True where the host's join token lets it take the role. */
+/** True if the host's join token allows the role. */
 export const mayTake = (host: HostView, role: Role): boolean => host.mayBe === 'any' || host.mayBe === role
 
-/** Labels as people write them. */
+/** Formats a label selector as `key=value,key=value`. */
 export const selectorText = (select: Readonly<Record<string, string>>): string =>
   Object.entries(select)
     .map(([key, value]) => `${key}=${value}`)
     .join(',') || render(say('selector.any'))
 
-/** True where the host bears all of the labels. */
+/** True if the host has all of the selector's labels. */
 export const matches = (host: HostView, select: Readonly<Record<string, string>>): boolean =>
   Object.entries(select).every(([key, value]) => host.labels[key] === value)
 
@@ -51,9 +51,8 @@ const isBare = ({ seenAt, own: { claim, k3s } }: HostView): boolean =>
   seenAt !== null && claim === null && k3s === null
 
 /**
- * True for a host that an earlier approval settled and that is not known to be bare: its role and address
- * stay. Once one host of a cluster is more than bare the seed stays too, whatever is seen of it, since only
- * it may ever initialise.
+ * True if a previously approved host keeps its role and address, which it does unless it is known to be bare.
+ * A bare first server is also kept once another host has run, because only it may initialize the cluster.
  */
 export const isKept = (view: View, previous: Settled, id: HostId): boolean => {
   const host = view.hosts[id]

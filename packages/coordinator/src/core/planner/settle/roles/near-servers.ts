@@ -32,7 +32,7 @@ const newsAgainst = (input: SettleInput, { host }: Candidate): readonly Said[] =
   return [say(host.online.value ? 'near.no-inventory' : 'near.silent')]
 }
 
-/** All that keeps a host from being a server of the cluster. */
+/** Returns every reason why a host can't be a server of the cluster. */
 const against = (input: SettleInput, one: Candidate, role: Role | undefined): readonly Said[] => {
   const { host } = one
   const owner = ownerOf(host)
@@ -46,7 +46,7 @@ const against = (input: SettleInput, one: Candidate, role: Role | undefined): re
   ]
 }
 
-/** The hosts that the fewest things keep from being servers, each with all of them. */
+/** Lists the hosts with the fewest reasons against being a server, each with its reasons. */
 const nearest = (
   input: SettleInput,
   all: readonly Candidate[],
@@ -59,7 +59,10 @@ const nearest = (
     .slice(0, SHOWN)
     .map(({ name, why }) => `${name} (${why.map(render).join('; ')})`)
 
-/** Too few servers for the spec: how many there are, which hosts came nearest, and why they do not count. */
+/**
+ * Builds the finding for too few servers: how many were found, which hosts came closest, and why they don't
+ * qualify.
+ */
 export const tooFewServers = (
   input: SettleInput,
   all: readonly Candidate[],

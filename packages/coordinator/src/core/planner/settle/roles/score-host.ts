@@ -3,8 +3,8 @@ import { DISK_MB, FSYNC_US } from '../../findings/checks/disk.ts'
 import { MEMORY_MB } from '../../findings/checks/machine.ts'
 
 /**
- * How well a machine would serve as server: larger is better, compared from the first number on; `text` says
- * it to people.
+ * How suitable a host is as a server. Scores are compared element by element, larger being better, and `text`
+ * is the display form.
  */
 export type Grade = { readonly score: readonly number[]; readonly text: string }
 
@@ -22,8 +22,8 @@ const textOf = (measured: Measured): string =>
   )
 
 /**
- * What would be a fatal finding on a server: such a host is chosen last, so that the finding names why none
- * is better.
+ * True if the host would get a fatal finding as a server. It is chosen last, so the finding appears only when
+ * no better host exists.
  */
 const isUnfit = ({ foreignK3s, usedPorts, diskFreeMb }: Measured): boolean =>
   foreignK3s.length > 0 || usedPorts.some((port) => port.startsWith('tcp/6443')) || diskFreeMb < DISK_MB.least
@@ -31,8 +31,8 @@ const isUnfit = ({ foreignK3s, usedPorts, diskFreeMb }: Measured): boolean =>
 const fsyncClass = (us: number | null): number => (us === null ? 1 : us <= FSYNC_US ? 2 : 0)
 
 /**
- * Grades a host by its inventory: fit at all, enough memory and CPUs for a server, quick disk, then memory
- * (in GB), CPUs and disk.
+ * Scores a host by, in order: no fatal problem, enough memory and CPUs for a server, a fast disk, memory in
+ * GB, CPUs and free disk.
  */
 export const scoreHost = (host: HostView): Grade => {
   const measured = host.measured?.value
@@ -51,7 +51,7 @@ export const scoreHost = (host: HostView): Grade => {
   }
 }
 
-/** Negative where the first grade is the better one. */
+/** Returns a negative number if the first score is better. */
 export const compareGrades = (a: Grade, b: Grade): number => {
   for (const [index, score] of a.score.entries()) {
     const difference = (b.score[index] ?? -1) - score
