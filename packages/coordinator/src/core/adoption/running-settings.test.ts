@@ -43,22 +43,22 @@ const compareAgent = (about: Partial<ExistingK3s>): Differences =>
     },
   })
 
-describe('what runs, held against the spec', () => {
-  it('differs in nothing where k3s was installed without any flag', () => {
+describe('compareSettings', () => {
+  it('finds no differences when k3s was installed without flags', () => {
     expect(compare({})).toEqual(SAME)
   })
 
-  it('has its tokens, its way to the cluster and its snapshots by other means', () => {
+  it('ignores token, cluster-init and snapshot flags, which are handled separately', () => {
     const flags = { token: ['********'], 'cluster-init': ['true'] }
     expect(compare({ ...flags, 'etcd-s3': ['true'], 'etcd-snapshot-retention': ['5'] })).toEqual(SAME)
   })
 
-  it('is the same in another form', () => {
+  it('treats different spellings and orders of the same values as equal', () => {
     const flags = { disable: ['b', 'a'], 'node-taint': ['own:NoSchedule'], debug: ['false'], v: ['2'] }
     expect(compare(flags, { disable: ['a', 'b'], 'node-taint': ['own=:NoSchedule'], v: 2 })).toEqual(SAME)
   })
 
-  it('keeps what the spec does not say, as it is', () => {
+  it("keeps running settings that the spec doesn't set", () => {
     const flags = {
       'write-kubeconfig-mode': ['644'],
       'tls-san': ['k3s.example.org'],
@@ -77,13 +77,13 @@ describe('what runs, held against the spec', () => {
     expect(compare({ 'tls-san': ['10.0.0.11'] }).kept).toEqual({})
   })
 
-  it('keeps the interface that k3s chose for its network by itself', () => {
+  it('keeps the flannel interface that k3s chose automatically', () => {
     expect(compare({}, {}, 'eth1').kept).toEqual({ 'flannel-iface': 'eth1' })
     expect(compare({ 'flannel-iface': ['eth2'] }, {}, 'eth1').kept).toEqual({ 'flannel-iface': 'eth2' })
     expect(compare({}, {}, null).kept).toEqual({})
   })
 
-  it('would change where the spec says something else, or something more', () => {
+  it('reports a conflict when the spec changes or adds a setting', () => {
     expect(compare({ disable: ['traefik'] }, { disable: ['servicelb'], debug: true }).conflicts).toEqual([
       'debug',
       'disable',
@@ -124,7 +124,7 @@ describe('what runs, held against the spec', () => {
     expect(compare({ 'with-node-id': ['true'], 'node-name': ['o'] })).toEqual(SAME)
   })
 
-  it('takes a label without a value for one with an empty value', () => {
+  it('treats a label without a value as a label with an empty value', () => {
     expect(compare({ 'node-label': ['edge'] }, { 'node-label': ['edge='] })).toEqual(SAME)
   })
 
@@ -136,7 +136,7 @@ describe('what runs, held against the spec', () => {
     expect(compare({}, { 'flannel-backend': 'vxlan', debug: false })).toEqual(SAME)
   })
 
-  it('refuses another etcd quota, and another order of arguments with the same name', () => {
+  it('reports a conflict for a different etcd quota, or reordered arguments of the same name', () => {
     expect(compare({}, { 'etcd-arg': ['quota-backend-bytes=1'] }).conflicts).toEqual(['etcd-arg'])
     const running = { 'kubelet-arg': ['v=1', 'a=1', 'v=2'] }
     expect(compare(running, { 'kubelet-arg': ['a=1', 'v=1', 'v=2'] })).toEqual(SAME)

@@ -10,7 +10,7 @@ it.each([
   ['@hourly', '168', { schedule: '0 * * * *', keep: 64 }, ['etcd-snapshot-retention=168']],
   ['@hourly', '0', { schedule: '0 * * * *', keep: 64 }, ['etcd-snapshot-retention=0']],
 ])(
-  'schedule %s with retention %s goes into the spec, or is named as lost',
+  'carries schedule %s with retention %s into the spec, or reports it as lost',
   (...[cron, retention, fields, lost]) => {
     const flags = { 'etcd-snapshot-schedule-cron': [cron], 'etcd-snapshot-retention': [retention] }
     expect(snapshotFields(flags)).toEqual(fields)

@@ -37,8 +37,8 @@ const written = (hosts: readonly FoundHost[], about = ABOUT): string => {
   return text
 }
 
-describe('the spec of what runs', () => {
-  it('is short where k3s was installed without a flag', () => {
+describe('writeAdoptedSpec', () => {
+  it('writes a minimal spec when k3s was installed without flags', () => {
     expect(written([host('one', 11, { datastore: 'sqlite' })])).toMatchInlineSnapshot(`
       "# What ran on one when Drover took it over.
       # From now on this is the spec of cluster home: keep it, change it, apply it.
@@ -55,7 +55,7 @@ describe('the spec of what runs', () => {
     `)
   })
 
-  it('has what all hosts have in common, with each guess marked', () => {
+  it('includes the settings common to all hosts, with a comment on each guess', () => {
     const server = {
       datastore: 'etcd',
       flags: { disable: 'traefik,servicelb', 'kubelet-arg': 'max-pods=200' },
@@ -99,7 +99,7 @@ describe('the spec of what runs', () => {
     `)
   })
 
-  it('leaves out what a spec may not say, and what differs from host to host', () => {
+  it("omits settings that a spec doesn't allow or that differ between hosts", () => {
     const flags = {
       'write-kubeconfig-mode': '644',
       'kubelet-arg': 'anonymous-auth=true',
@@ -114,7 +114,7 @@ describe('the spec of what runs', () => {
     expect(text).toContain('accept')
   })
 
-  it('names etcd where one server runs on it, other ranges, and a binary that nobody knows', () => {
+  it('records etcd on a single server, non-default CIDRs and an unknown binary hash', () => {
     const flags = { 'cluster-cidr': '10.50.0.0/16', 'service-cidr': '10.60.0.0/16' }
     const text = written([host('one', 11, { datastore: 'etcd', flags })], {
       ...ABOUT,

@@ -27,7 +27,7 @@ const merged = (hosts: readonly HostLogs[], asked: Partial<LogsAsked> = {}) => {
 }
 
 describe('mergeLogs', () => {
-  it('puts the lines of all hosts in one order, and names who gave none', () => {
+  it('orders the lines of all hosts by time, and lists the hosts that returned none', () => {
     const two = host('two', [line(2), line(4, 'maybe')])
     expect(
       merged([host('one', [line(1), line(3)]), two, { host: 'three', missing: say('log.silent') }]),
@@ -39,14 +39,14 @@ describe('mergeLogs', () => {
     })
   })
 
-  it('keeps the newest lines, and says that there are more only where a time was asked for', () => {
+  it('keeps the newest lines, and reports truncation only when the query has a time range', () => {
     const hosts = [host('one', [line(1), line(3), line(5)]), host('two', [line(2), line(4)], { more: true })]
     const lines = ['2 two', '3 one', '4 two', '5 one']
     expect(merged(hosts, { lines: 4 })).toMatchObject({ lines, more: false })
     expect(merged(hosts, { since: 60 })).toMatchObject({ lines, more: true })
   })
 
-  it('says in their place where lines are missing', () => {
+  it('marks the places where log lines are missing', () => {
     const dropped = { at: 2, text: 'Suppressed 120 messages from k3s.service', kind: 'gap' } as const
     expect(
       merged([host('one', [line(1), dropped, line(3)], { begins: { at: 0, why: 'boot' } })]).gaps,

@@ -40,8 +40,8 @@ const sent = (count: number): Run =>
 
 const allowed = (action: Action, context: ApprovalContext): unknown => judgeAll([action], context)[0]?.verdict
 
-describe('an action of the forecast', () => {
-  it('is what was approved, once; then up to three retries; then a person is asked', () => {
+describe('an action in the approved plan', () => {
+  it('allows it once, then three retries, then asks the operator', () => {
     expect([0, 1, 2, 3, 4, 5].map((count) => allowed(install, held({ run: sent(count) })))).toEqual([
       'yes',
       'retry',
@@ -52,7 +52,7 @@ describe('an action of the forecast', () => {
     ])
   })
 
-  it('that it holds twice may be sent twice', () => {
+  it('allows two sends when the plan contains the action twice', () => {
     const [phase] = predicted.phases
     const twice = { ...predicted, phases: phase === undefined ? [] : [phase, ...predicted.phases] }
     expect([0, 1, 2].map((count) => allowed(install, held({ run: sent(count), forecast: twice })))).toEqual([
@@ -63,7 +63,7 @@ describe('an action of the forecast', () => {
   })
 
   it.each(['asking', 'failed', 'cancelled', 'superseded', 'done'] as const)(
-    'is held back while the run is %s',
+    'holds the action back while the run is %s',
     (kind) => {
       const said = { code: 'run.done', args: {} } as const
       const state =
@@ -76,12 +76,12 @@ describe('an action of the forecast', () => {
     },
   )
 
-  it('says what was tolerated before it, and nothing of an action that is not there', () => {
+  it('returns the planned fault tolerance before an action, and null for an unplanned one', () => {
     expect(toleratedBefore(install, predicted)).toBe(0)
     expect(toleratedBefore({ ...install, key: 'other' as typeof install.key }, predicted)).toBeNull()
   })
 
-  it('that writes settings may name another server than was forecast, and nothing else', () => {
+  it('allows a config write to differ from the plan in its join URL only', () => {
     const config = actionsOf(predicted).find((action) => action.kind === 'k3s.config')
     if (config?.kind !== 'k3s.config') throw new Error('no settings are written')
     const other = (more: object): Action =>
@@ -95,7 +95,7 @@ describe('an action of the forecast', () => {
     ).toEqual(['yes', 'ask'])
   })
 
-  it('that takes a snapshot may be done by another server than was forecast', () => {
+  it('allows a different server than planned to take a snapshot', () => {
     const take = (host: HostId, name = 'before'): Action =>
       makeAction(
         ['snapshot.take', host],
@@ -110,10 +110,10 @@ describe('an action of the forecast', () => {
     expect(allowed(take(other, 'after'), held({ forecast: approved }))).toBe('ask')
   })
 
-  it('goes on while the run waits', () =>
+  it('allows the action while the run is waiting', () =>
     expect(allowed(install, held({ run: { ...run, state: { kind: 'waiting' } } }))).toBe('yes'))
 
-  it('that changes a server is held back while fewer failures are tolerated than was forecast', () => {
+  it('holds a server change back while fault tolerance is lower than planned', () => {
     const [first, second, ...rest] = predicted.phases
     const prepare = [first, second].flatMap((phase) =>
       phase === undefined
@@ -130,8 +130,8 @@ describe('an action of the forecast', () => {
   })
 })
 
-describe('an action that was not forecast', () => {
-  it('asks: other params are another action', () => {
+describe("an action that isn't in the approved plan", () => {
+  it('asks the operator when the params differ from the plan', () => {
     const hosts = Object.fromEntries(
       Object.keys(built.settled.roles).map((id) => [
         id,
@@ -146,11 +146,11 @@ describe('an action that was not forecast', () => {
     expect(config === undefined ? null : allowed(config, held())).toBe('ask')
   })
 
-  it('asks where there is no approval at all', () => {
+  it('asks the operator when nothing was approved', () => {
     expect(allowed(install, held({ run: null, forecast: null }))).toBe('ask')
   })
 
-  it('is allowed where it only reads for somebody who asked, with or without a run', () => {
+  it("allows a non-disruptive action for a user's request, with or without a run", () => {
     const request = RequestIdSchema.parse(`req-${'a'.repeat(16)}`)
     const read = makeAction(
       ['kubeconfig.read', install.host],
@@ -175,7 +175,7 @@ describe('an action that was not forecast', () => {
   })
 })
 
-describe('settings whose tokens name another CA', () => {
+describe('a config write that pins tokens to another CA', () => {
   const config = actionsOf(predicted).find(({ kind }) => kind === 'k3s.config')
   if (config?.kind !== 'k3s.config') throw new Error('the forecast writes no settings')
   const { cluster, incarnation } = config.params.claim
@@ -193,7 +193,7 @@ describe('settings whose tokens name another CA', () => {
       : { ...predicted, phases: [{ ...phase, lines: [{ ...line, action }] }] }
   }
 
-  it('are as approved where the cluster gets a new one, and only there', () => {
+  it('allows the write only when the plan rotates the CA', () => {
     expect(allowed(renamed, held({ forecast: rotate('ca') }))).toBe('yes')
     expect(allowed(renamed, held({ forecast: rotate('server-token') }))).toBe('ask')
     const other = { ...renamed, why: say('why.config', { host: 'one' }) }
@@ -201,7 +201,7 @@ describe('settings whose tokens name another CA', () => {
   })
 })
 
-it('cleans up after a lost host as often again once its run was told to go on', () => {
+it('resets the retry count for cleaning up a lost host when the run is resumed', () => {
   const gone = hostIdOf('gone')
   const params = { ...STEPS['node.delete'].example, member: gone }
   const made = makeAction(['node.delete', install.host], params, say('why.leave', { host: 'gone' }))

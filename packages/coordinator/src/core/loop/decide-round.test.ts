@@ -13,8 +13,8 @@ const approved = forecast(built.input, built)
 const run = startRun('run-1', 'fc')
 const whole = settledInput(built.input)
 
-describe('a round', () => {
-  it('sends what was approved, counts it, and says since when it waits', () => {
+describe('decideRound', () => {
+  it('sends approved actions, counts the attempts and records when each wait started', () => {
     const round = decideRound(built.input, run, approved)
     expect(round.send.map(({ kind }) => kind)).toEqual(['binary.install'])
     expect(round.run?.attempts).toEqual({ [round.send[0]?.key ?? '']: { sent: 1, done: 0, failed: 0 } })
@@ -24,7 +24,7 @@ describe('a round', () => {
     expect(Object.keys(round.waiting).map((key) => later.waiting[key])).toEqual(Object.values(round.waiting))
   })
 
-  it('sends nothing without an approval, nor for a run that a person has cancelled', () => {
+  it('sends nothing without an approval or for a cancelled run', () => {
     expect(decideRound(built.input, null, null)).toMatchObject({ send: [], run: null, end: null })
     const cancelled = transitionRun(run, { kind: 'cancelled', by: 'anna' })
     expect(decideRound(built.input, cancelled, approved)).toMatchObject({
@@ -34,7 +34,7 @@ describe('a round', () => {
     })
   })
 
-  it('sends nothing while something forbids it: that is waited for, then a person is asked', () => {
+  it('sends nothing while there is a fatal finding, and asks the operator after a wait', () => {
     const late = { ...built.input.view.hosts[ONE], clone: false, state: 'suspended' as const }
     const input = {
       ...built.input,
@@ -46,7 +46,7 @@ describe('a round', () => {
     expect(asks.run?.state).toMatchObject({ kind: 'asking', said: { code: 'finding.not-active' } })
   })
 
-  it('ends the run when nothing is left to do, with the requests that its approval named', () => {
+  it('completes the run when nothing is left to do', () => {
     const asked = {
       id: 'req-a',
       kind: 'restore',
@@ -60,7 +60,7 @@ describe('a round', () => {
     expect([next?.state, end]).toEqual([{ kind: 'done' }, { served: [], settled: input.settled }])
   })
 
-  it('asks while an order is open only where its host has been silent for a minute', () => {
+  it('asks the operator despite an open order only after its host is unreachable for a minute', () => {
     const input = withFacts(whole, { [ONE]: { binary: null } })
     const [action] = decideRound(input, run, null).plan.actions
     if (action === undefined) throw new Error('nothing to do')
@@ -90,7 +90,7 @@ describe('a round', () => {
     ])
   })
 
-  it('tells what the host said last where a person has to decide', () => {
+  it("includes the host's last error when asking the operator", () => {
     const input = withFacts(whole, { [ONE]: { binary: null } })
     const [action] = decideRound(input, run, null).plan.actions
     if (action === undefined) throw new Error('nothing to do')

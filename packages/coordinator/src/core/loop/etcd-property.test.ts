@@ -118,9 +118,9 @@ const withAllBack = ({ view, now }: PlanInput, phases: Forecast['phases']): View
 const isRestart = (view: View, { kind, host, class: stepClass }: Action): boolean =>
   kind === 'k3s.start' && stepClass !== 'prepare' && view.hosts[host]?.own.etcd === 'voter'
 
-describe('for random servers on etcd in random states', () => {
+describe('plans for random etcd clusters', () => {
   it.each(Array.from({ length: 300 }, (_, seed) => seed))(
-    'seed %i: one change at a time, nobody below the quorum, and in the end all vote',
+    'seed %i: changes one server at a time, keeps quorum, and ends with all servers voting',
     (seed) => {
       const input = anyInput(randomFrom(seed + 7))
       const { phases, findings } = forecast(input)
@@ -215,9 +215,9 @@ const anyShrink = (random: Random): PlanInput => {
 const listedIn = (view: View): readonly string[] =>
   Object.entries(view.hosts).flatMap(([id, { heard }]) => (heard.listed === 'voter' ? [id] : []))
 
-describe('for random members that leave', () => {
+describe('plans for removing random members', () => {
   it.each(Array.from({ length: 200 }, (_, seed) => seed))(
-    'seed %i: one server at a time, never below the quorum, and in the end nothing of them is left',
+    'seed %i: removes one server at a time, keeps quorum, and leaves no trace of removed hosts',
     (seed) => {
       const input = anyShrink(randomFrom(seed + 11))
       const { phases, findings } = forecast(input)

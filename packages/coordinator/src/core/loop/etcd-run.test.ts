@@ -62,9 +62,9 @@ const finish = (world: LoopWorld, spec: string): void => {
   }
 }
 
-describe('a run on etcd under which hosts come and go', () => {
+describe('an etcd run while hosts disconnect and steps fail', () => {
   it.each(Array.from({ length: 15 }, (_, seed) => seed))(
-    'seed %i: never two changes or two learners, and in the end all vote',
+    'seed %i: never has two changes or two learners at once, and ends with all servers voting',
     (seed) => {
       const random = randomFrom(seed + 3)
       const world = makeWorld()

@@ -18,11 +18,11 @@ const hosts = [
   buildHost({ name: 'two', ip: '10.0.0.12', labels: { role: 'worker' } }),
 ]
 
-describe('a forecast', () => {
+describe('buildPlan', () => {
   const built = buildInput({ hosts })
   const predicted = forecast(freeze(built.input), built)
 
-  it('shows phases, the waits after them, what is touched, members and failures tolerated', () => {
+  it('lists phases with their waits, touched files, member counts and fault tolerance', () => {
     expect(predicted.phases.map(({ lines }) => lines.map(({ action }) => action.kind))).toEqual([
       ['binary.install', 'binary.install'],
       ['k3s.config', 'k3s.config'],
@@ -53,12 +53,12 @@ describe('a forecast', () => {
     expect(predicted.findings).toEqual([])
   })
 
-  it('is JSON all through, and the same for the same input', () => {
+  it('returns plain JSON and is deterministic', () => {
     expect(JSON.parse(JSON.stringify(predicted))).toEqual(predicted)
     expect(forecast(structuredClone(built.input), built)).toEqual(predicted)
   })
 
-  it('does not depend on the orders in flight: a new approval supersedes them', () => {
+  it('ignores orders in flight, because a new approval supersedes them', () => {
     const { actions } = planCluster(built.input)
     const open = actions.map(({ key, host, class: stepClass, change }) => ({
       key,
@@ -70,14 +70,14 @@ describe('a forecast', () => {
     expect(forecast({ ...built.input, open }, built)).toEqual(predicted)
   })
 
-  it('with nothing to do has no phases', () => {
+  it('has no phases when there is nothing to do', () => {
     const facts = Object.fromEntries(
       Object.keys(built.settled.roles).map((id) => [id, settledFacts(built.input, id as HostId)]),
     )
     expect(forecast(withFacts(built.input, facts, 'up')).phases).toEqual([])
   })
 
-  it('that can only wait shows a phase without lines', () => {
+  it('has one phase without lines when it can only wait', () => {
     const facts = { ...settledFacts(built.input, hostIdOf('two')), node: 'notReady' as const }
     const { phases } = forecast(
       withFacts(
@@ -89,7 +89,7 @@ describe('a forecast', () => {
     expect(phases).toMatchObject([{ lines: [], waits: [{ key: `node@${hostIdOf('two')}` }] }])
   })
 
-  it('with a fatal finding of settling is planned one round only', () => {
+  it('plans only one round when resolving the config gave a fatal finding', () => {
     const { phases, findings } = forecast(built.input, {
       runnersUp: [],
       findings: [{ level: 'fatal', said: { code: 'finding.to-sqlite', args: { cluster: 'home' } }, on: [] }],
@@ -98,7 +98,7 @@ describe('a forecast', () => {
     expect(findings).toHaveLength(1)
   })
 
-  it('gives up where a wait ends in nothing, and calls it a fault of its own only where no error explains it', () => {
+  it("reports a plan that doesn't converge only when no other fatal finding explains it", () => {
     const seed = hostIdOf('one')
     const input = withFacts(built.input, {
       [seed]: { ...settledFacts(built.input, seed), binary: null },
@@ -147,9 +147,9 @@ const anyFacts = (random: () => number, whole: HostFacts, role: Role): Partial<H
   }
 }
 
-describe('for random hosts in random states', () => {
+describe('plans for random hosts in random states', () => {
   it.each(Array.from({ length: 150 }, (_, seed) => seed))(
-    'seed %i: the forecast settles, and the world that it describes is quiet',
+    'seed %i: the plan converges, and its final state needs no more actions',
     (seed) => {
       const random = randomFrom(seed + 1)
       const count = 1 + Math.floor(random() * 12)

@@ -13,7 +13,7 @@ const MESSAGE: Message = {
   lines: ['@everyone'],
 }
 
-it("keeps what a host says from mentioning anybody, and out of a mail's headers", () => {
+it('prevents text from a host from mentioning users or injecting mail headers', () => {
   expect(FORMS.slack(MESSAGE).body).toBe(
     String.raw`{"text":"ü &lt;!channel&gt; Bcc: x\n@everyone\nhttps://d/"}`,
   )
@@ -21,7 +21,7 @@ it("keeps what a host says from mentioning anybody, and out of a mail's headers"
   expect(FORMS.email(MESSAGE).headers['subject']).toBe('[Drover] ? <!channel> Bcc: x')
 })
 
-it('rings for what is lost, and not for its end', () => {
+it('uses high ntfy priority for a loss, and default priority when it is resolved', () => {
   const over = FORMS.ntfy({ ...MESSAGE, type: 'over', sentence: 'x' })
   expect([FORMS.ntfy(MESSAGE).headers['priority'], over.headers['priority'], over.body]).toEqual([
     'high',

@@ -71,4 +71,4 @@ it.each<[string, Story, readonly string[]]>([
     { causes: () => [silent('a'), cause('failed', 'lost', 'b')], quietUntil: 500 },
     ['30 begun failed b', '500 begun silent a'],
   ],
-])('tells %s', (_, story, lines) => expect(sent(story)).toEqual(lines))
+])('sends alerts: %s', (_, story, lines) => expect(sent(story)).toEqual(lines))

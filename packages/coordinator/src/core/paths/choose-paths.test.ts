@@ -10,7 +10,7 @@ const endsOf = (count: number): readonly End[] =>
     return { id: hostIdOf(name), name, role: at < 3 ? 'server' : 'agent', ip: '', iface: '' }
   })
 
-it('asks of etcd only between servers, and of WireGuard where that carries the pods', () => {
+it('requires etcd ports only between servers, and WireGuard ports when flannel uses it', () => {
   const spec = buildSpec({ servers: { count: 3 }, network: { flannel: 'wireguard-native' } })
   const ports = (...roles: readonly [End['role'], End['role']]) =>
     neededPorts(spec, ...roles).map(({ port }) => port)
@@ -18,12 +18,12 @@ it('asks of etcd only between servers, and of WireGuard where that carries the p
   expect(ports('agent', 'server')).toEqual([6443, 10_250, 51_820, 51_821])
 })
 
-it('has each of a hundred probe all others, beginning with the next', () => {
+it('has each of 100 hosts probe all the others, starting with its successor', () => {
   const peers = peersOf(endsOf(100), 98).map(({ name }) => name)
   expect([peers.length, ...peers.slice(0, 2)]).toEqual([99, 'h99', 'h0'])
 })
 
-it('has each of a thousand probe the servers and be probed, within what a message takes', () => {
+it('with 1000 hosts, probes every host and stays within the peer limit of one message', () => {
   const all = endsOf(1_000)
   const peers = all.map((_, at) => peersOf(all, at))
   expect(Math.max(...peers.map(({ length }) => length))).toBeLessThanOrEqual(PATH_LIMITS.peers)

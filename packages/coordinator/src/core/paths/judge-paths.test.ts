@@ -15,7 +15,7 @@ const judged = (change: Partial<NetworkPath>): readonly string[] => {
   )
 }
 
-it('has nothing against one lost datagram', () => expect(judged({})).toEqual([]))
+it("doesn't report a single lost datagram", () => expect(judged({})).toEqual([]))
 
 it.each<[Partial<NetworkPath>, RegExp]>([
   [
@@ -33,11 +33,11 @@ it.each<[Partial<NetworkPath>, RegExp]>([
   ],
   [{ overlay: { ...WELL, pathMtu: 1_350 } }, /^fatal: packets above 1350 .*node interface to 1400/],
   [{ pod: false }, /^fatal: .*doesn't pass it on to its pods/],
-])('names a fault once for all who meet it: %j', (change, words) => {
+])('reports a problem once for all source hosts that hit it: %j', (change, words) => {
   expect(judged(change)).toEqual([expect.stringMatching(words)])
 })
 
-it('blames a cut of the pod network, which shows both ways, on the one host that is cut off', () => {
+it('blames a two-way pod network failure on the one host that is cut off', () => {
   const overlay = { ...WELL, lost: 20, pathMtu: 0 }
   const path = { from: '', to: '', ports: [], rttUs: 1, underlay: null, overlay, pod: null }
   const probed = ['ac', 'bc', 'ca', 'cb'].map((pair) => ({

@@ -27,7 +27,7 @@ it.each([
   ['refused', 'closed'],
   ['unreachable', 'closed'],
   ['timeout', 'silent'],
-] as const)('takes a port where something listens, and that is %s, for %s', (outcome, state) => {
+] as const)('maps the result %s on a listening port to the state %s', (outcome, state) => {
   expect(read(outcome, throughout(THERE, THERE))).toMatchObject({
     ports: [{ state }, { state }],
     overlay: FLOW,
@@ -35,7 +35,7 @@ it.each([
   })
 })
 
-it('blames the network for nothing where the far end stopped answering meanwhile', () => {
+it('reports no network problem when the target stopped listening during the probe', () => {
   expect(read('refused', throughout(THERE, GONE))).toMatchObject({
     ports: [{ state: 'reached' }],
     underlay: null,

@@ -4,8 +4,8 @@ import { describe, expect, it } from 'vitest'
 import { explain, explainText } from './explain.ts'
 import { planCluster } from './plan-cluster.ts'
 
-describe('explaining', () => {
-  it('gives codes with arguments, and a line of text for each', () => {
+describe('explainRound', () => {
+  it('returns a message code and a line of text for each action, wait and finding', () => {
     const { input } = buildInput({ hosts: [buildHost({ name: 'one', measured: { diskFreeMb: 9_000 } })] })
     const lines = explain(input, planCluster(input))
     expect(lines.map(({ kind, host, said }) => `${kind} ${host} ${said.code}`)).toEqual([
@@ -22,7 +22,7 @@ describe('explaining', () => {
     expect(explainText([])).toBe('')
   })
 
-  it('names a host that the view lacks by its id, and none where a finding is about the whole', () => {
+  it('shows an unknown host by its ID, and no host for a cluster-wide finding', () => {
     const { input } = buildInput({ hosts: [buildHost({ name: 'one' })] })
     const said = { code: 'finding.to-sqlite', args: { cluster: 'home' } } as const
     const plan = {

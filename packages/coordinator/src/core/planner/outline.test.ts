@@ -35,7 +35,7 @@ it.each<[ClusterSpec, ClusterSpec | null, string]>([
     'takes k3s from v1.36.2+k3s1 to v1.36.3+k3s1; changes snapshots',
   ],
   [ONE, ONE, 'makes the hosts match the spec'],
-])('says what a spec changes: %#', (spec, before, words) => expect(does(spec, before)).toBe(words))
+])('summarizes a spec change: %#', (spec, before, words) => expect(does(spec, before)).toBe(words))
 
 it.each([
   ['delete-cluster', {}, 'deletes home with all its data'],
@@ -43,6 +43,6 @@ it.each([
   ['restore', { snapshot: 's' }, 'restores home from snapshot s'],
   ['delete-snapshot', { snapshot: 's' }, 'deletes snapshot s'],
   ['rotate', { what: 'ca' }, 'replaces the certificate authority'],
-])('says what was asked for: %s %j', (kind, params, words) =>
+])('summarizes a request: %s %j', (kind, params, words) =>
   expect(does(ONE, ONE, [{ kind, params }])).toBe(words),
 )

@@ -48,7 +48,7 @@ const k3s = (name: 'one' | 'two', patch: Partial<NonNullable<HostFacts['k3s']>>)
 }
 
 describe('two bare hosts', () => {
-  it('get the binary at once, then their settings; nothing starts before the claim is there', () => {
+  it('installs the binary first, then the config, and starts nothing before the host has its claim', () => {
     expect(done(bare)).toEqual(['binary.install one', 'binary.install two'])
     expect(done(withFacts(bare, { [TWO]: { binary: settledFacts(bare, TWO).binary ?? null } }))).toEqual([
       'binary.install one',
@@ -58,11 +58,11 @@ describe('two bare hosts', () => {
     expect(planCluster(bare).findings).toEqual([])
   })
 
-  it('the same situation gives the same keys', () => {
+  it('returns the same action keys for the same input', () => {
     expect(planCluster(structuredClone(bare))).toEqual(planCluster(bare))
   })
 
-  it('says why a binary of the right version is put in place again', () => {
+  it('explains why a binary of the right version is reinstalled', () => {
     const other = { sha256: 'e'.repeat(64), version: bare.spec.k3s.version }
     const action = planCluster(withFacts(bare, { [ONE]: { binary: other } })).actions.find(({ key }) =>
       key.startsWith('binary.install'),
@@ -71,7 +71,7 @@ describe('two bare hosts', () => {
       "one has v1.36.2+k3s1, but its binary or images don't match the SHA-256 recorded for the cluster",
     )
   })
-  it('a server with claim and settings but without binary is awaited', () => {
+  it('waits for a server that has its claim and config but no binary', () => {
     const input = withFacts(bare, { [ONE]: { ...prepared('one'), binary: null } })
     expect(done(input)).not.toContain('k3s.start one')
     expect(planCluster(input).waits.map(({ reason }) => render(reason))).toContain(
@@ -79,7 +79,7 @@ describe('two bare hosts', () => {
     )
   })
 
-  it('the seed starts when it is prepared, the agent when the API answers', () => {
+  it('starts the first server once it is prepared, and the agent once the API is up', () => {
     const input = withFacts(bare, { [ONE]: prepared('one'), [TWO]: prepared('two') })
     expect(done(input)).toEqual(['k3s.start one'])
     expect(planCluster(input).actions[0]?.params).toEqual({
@@ -92,7 +92,7 @@ describe('two bare hosts', () => {
     expect(done(withFacts(input, { [ONE]: settledFacts(bare, ONE) }, 'up'))).toEqual(['k3s.start two'])
   })
 
-  it('a server that runs is awaited: its API, then its Node', () => {
+  it("waits for a started server's API, then for its Node", () => {
     const started = withFacts(ready, { [ONE]: { ...settledFacts(bare, ONE), node: 'notReady' } })
     expect(waits(withFacts(started, {}, 'down'))).toEqual(['api@one'])
     expect(waits(started)).toEqual(['node@one'])
@@ -101,30 +101,30 @@ describe('two bare hosts', () => {
     ).toEqual(['api@one'])
   })
 
-  it('what failed or stopped is started again', () => {
+  it('restarts k3s when it has failed or stopped', () => {
     expect(done(withFacts(ready, { [ONE]: k3s('one', { state: 'failed' }) }, 'down'))).toEqual([
       'k3s.start one',
     ])
     expect(done(withFacts(ready, { [TWO]: k3s('two', { state: 'stopped' }) }))).toEqual(['k3s.start two'])
   })
 
-  it('an agent that is being prepared, or not Ready, is awaited', () => {
+  it("waits for an agent that is still being prepared or isn't Ready", () => {
     expect(waits(withFacts(ready, { [TWO]: { ...prepared('two'), binary: null } }))).toEqual(['prepared@two'])
     expect(waits(withFacts(ready, { [TWO]: { node: 'notReady' } }))).toEqual(['node@two'])
   })
 
-  it('once all is as it should be, nothing is planned', () => {
+  it('plans nothing when the cluster matches the spec', () => {
     expect(planCluster(ready)).toEqual({ actions: [], waits: [], findings: [] })
   })
 
-  it('a Node that was cordoned is nobody else’s business', () => {
+  it("doesn't wait for a Node that a user cordoned", () => {
     expect(
       planCluster(withFacts(ready, { [ONE]: { node: 'cordoned' }, [TWO]: { node: 'cordoned' } })).waits,
     ).toEqual([])
   })
 })
 
-describe('hosts that cannot be reached', () => {
+describe('unreachable hosts', () => {
   const away = (input: PlanInput, name: string, age: number): PlanInput => {
     const id = hostIdOf(name)
     const host = input.view.hosts[id]
@@ -139,13 +139,13 @@ describe('hosts that cannot be reached', () => {
     }
   }
 
-  it('offline: a wait, no action', () => {
+  it('waits for an offline host and sends it no action', () => {
     const input = away(bare, 'two', 0)
     expect(done(input)).toEqual(['binary.install one'])
     expect(waits(input)).toContain('offline@two')
   })
 
-  it('stale or never seen: a wait that tells the age', () => {
+  it('waits for a host whose facts are stale or missing, and shows their age', () => {
     const old = planCluster({ ...bare, now: 45_001 })
     expect(old.actions).toEqual([])
     expect(old.waits.map(({ reason }) => render(reason))).toContain('its last report is 45 s old')
@@ -161,10 +161,10 @@ describe('hosts that cannot be reached', () => {
     expect(waits(input)).toContain('stale@two')
   })
 
-  it('facts of just 45 s are still planned on', () =>
+  it('still plans with facts that are exactly 45 s old', () =>
     expect(planCluster({ ...bare, now: 45_000 }).actions).toHaveLength(2))
 
-  it('a member that the view lacks is left out, and so is a cluster whose seed is not there', () => {
+  it('skips a member missing from the view, and plans nothing if the first server is missing', () => {
     const { [TWO]: _two, ...rest } = bare.view.hosts
     expect(done({ ...bare, view: { ...bare.view, hosts: rest } })).toEqual(['binary.install one'])
     const { [ONE]: _one, ...headless } = ready.view.hosts
@@ -174,11 +174,11 @@ describe('hosts that cannot be reached', () => {
   })
 })
 
-describe('a change of the spec', () => {
+describe('a spec change', () => {
   const spec = buildSpec({ options: { debug: true } })
   const changed = { ...ready, spec }
 
-  it('is written everywhere before anything restarts', () => {
+  it('writes the config on all hosts before restarting any', () => {
     expect(done(changed)).toEqual(['k3s.config one', 'k3s.config two'])
   })
 
@@ -194,7 +194,7 @@ describe('a change of the spec', () => {
     expect(done(withFacts(stale, { [ONE]: k3s('one', {}) }))).toEqual(['k3s.start two'])
   })
 
-  it('a binary with another hash is installed anew, and so are images', () => {
+  it('reinstalls the binary or images when their hash differs', () => {
     const artifacts = {
       ...ARTIFACTS,
       amd64: { binary: 'c'.repeat(64), images: [{ name: 'x.tar', sha256: 'd'.repeat(64) }] },
@@ -206,12 +206,12 @@ describe('a change of the spec', () => {
     ).toHaveLength(2)
   })
 
-  it('a cured API: settings that broke it are replaced although it is down', () => {
+  it('restarts a failed server with corrected settings even though the API is down', () => {
     const stale = withFacts(ready, { [ONE]: k3s('one', { current: false, state: 'failed' }) }, 'down')
     expect(done(stale)).toEqual(['k3s.start one'])
   })
 
-  it('an architecture without a known hash is fatal, and nothing is installed', () => {
+  it('reports a fatal finding and installs nothing for an architecture without a known hash', () => {
     const input = { ...bare, settled: { ...bare.settled, artifacts: {} } }
     expect(done(input)).toEqual([])
     expect(planCluster(input).findings.map(({ said }) => render(said))).toEqual(
@@ -236,7 +236,7 @@ describe('orders in flight', () => {
           },
         ]
 
-  it('are not sent again, but waited for, also after their end until facts are newer', () => {
+  it('waits for an order instead of resending it, until facts newer than its end arrive', () => {
     for (const endedAt of [null, 5]) {
       const input = { ...bare, open: open({ endedAt }) }
       expect(done(input)).toEqual(['binary.install two'])
@@ -244,12 +244,12 @@ describe('orders in flight', () => {
     }
   })
 
-  it('a kind that this coordinator does not know any more is waited for as well', () => {
+  it('also waits for an order of a kind that this coordinator no longer knows', () => {
     const input = { ...ready, open: open({ key: 'old.step@h-x#{}', host: hostIdOf('gone') }) }
     expect(planCluster(input).waits.map(({ reason }) => render(reason))).toEqual(['running old.step'])
   })
 
-  it('while a server is being changed nothing else is changed on the servers', () => {
+  it('makes no other server change while one is in flight', () => {
     const stopped = withFacts(ready, { [ONE]: k3s('one', { state: 'failed' }) }, 'down')
     expect(
       done({ ...stopped, open: open({ key: 'k3s.start@x#{}', class: 'disrupt', change: ONE }) }),
@@ -258,7 +258,7 @@ describe('orders in flight', () => {
 })
 
 describe('requests', () => {
-  it('a kubeconfig is read from the seed once the API answers, each request once', () => {
+  it('reads a kubeconfig from the first server once the API is up, once per request', () => {
     const input = { ...ready, requests: [request('kubeconfig')] }
     expect(done(input)).toEqual(['kubeconfig.read one'])
     expect(planCluster(input).actions[0]?.params).toEqual({
@@ -275,7 +275,7 @@ describe('requests', () => {
     expect(done({ ...ready, requests: [request('kubeconfig', 'withdrawn')] })).toEqual([])
   })
 
-  it('a deletion: agents, then the server, and every other rule rests', () => {
+  it('deletes a cluster by uninstalling agents, then the server, and runs no other rule', () => {
     const input = {
       ...ready,
       requests: [request('delete-cluster')],
@@ -298,7 +298,7 @@ describe('requests', () => {
     expect(done({ ...all, requests: [request('delete-cluster', 'withdrawn')] })).not.toEqual([])
   })
 
-  it('a deletion leaves alone what has meanwhile promised itself to another cluster', () => {
+  it('skips a host that another cluster has claimed when deleting a cluster', () => {
     const input = { ...ready, requests: [request('delete-cluster')] }
     const { claim } = settledFacts(ready, TWO)
     const other = claim === null ? null : { ...claim, cluster: 'shop' as never }
@@ -315,7 +315,7 @@ describe('many agents', () => {
   ]
   const input = buildInput({ hosts: many.flatMap((host) => (host === undefined ? [] : [host])) }).input
 
-  it('restart a tenth at a time', () => {
+  it('restarts a tenth of the agents at a time', () => {
     const running = settledInput(input)
     const stale = withFacts(
       running,

@@ -13,7 +13,7 @@ const { input } = buildInput({ hosts: [buildHost({ name: 'one' })] })
 const [read, remove] = [buildRequest('kubeconfig'), buildRequest('delete-cluster', {}, { id: 'b' })]
 
 describe('requests', () => {
-  it('a deletion is planned by only once a forecast that names it was approved', () => {
+  it('acts on a deletion only after a plan that lists it is approved', () => {
     expect(approvedRequests([read, remove], null)).toEqual([read])
     expect(approvedRequests([read, remove], forecast(input))).toEqual([read])
     expect(
@@ -21,14 +21,14 @@ describe('requests', () => {
     ).toEqual([read, remove])
   })
 
-  it('a deletion leaves behind whom it names, and nobody where it names none', () => {
+  it('skips exactly the hosts that a deletion request lists', () => {
     const id = hostIdOf('one')
     expect([...leftBehind(buildRequest('delete-cluster', { without: [id] }))]).toEqual([id])
     expect([leftBehind(remove).size, leftBehind(undefined).size]).toEqual([0, 0])
   })
 
   it.each(['delete-cluster', 'restore'] as const)(
-    '%s: no order is awaited of a host that is gone for good',
+    "%s: doesn't wait for the orders of a permanently lost host",
     (kind) => {
       const [here, gone] = ['one', 'two'].map((name): OpenOrder => ({
         key: actionKey('k3s.start', hostIdOf(name), {}),
@@ -44,7 +44,7 @@ describe('requests', () => {
     },
   )
 
-  it('for a kubeconfig is answered once a server has read it', () => {
+  it('treats a kubeconfig request as served once a server has read it', () => {
     expect(isAnswered(input, read)).toBe(false)
     const facts = { answered: { value: { [read.id]: true as const }, seenAt: 0 } }
     expect(isAnswered({ ...input, view: { ...input.view, facts } }, read)).toBe(true)

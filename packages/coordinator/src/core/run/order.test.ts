@@ -22,8 +22,8 @@ const SUPERSEDED: OrderEvent = { kind: 'superseded', at: 4, by: 'ord-b' }
 const from = (...events: readonly OrderEvent[]): OrderState =>
   events.reduce(transitionOrder, { kind: 'queued' } as OrderState)
 
-describe('an order', () => {
-  it('goes its way', () => {
+describe('transitionOrder', () => {
+  it('moves an order from sent through each phase to done', () => {
     const way = [
       SENT,
       reported({ state: 'received' }),
@@ -43,7 +43,7 @@ describe('an order', () => {
     expect(from(...way)).toEqual({ kind: 'done', at: 9, result: { bytes: 1 }, recovered: true, elapsedMs: 7 })
   })
 
-  it('fails, with what was undone; or is refused', () => {
+  it('records a failure with its undo result, and a refusal', () => {
     expect(from(SENT, progress('undoing'), FAILED)).toEqual({
       kind: 'failed',
       at: 9,
@@ -56,23 +56,23 @@ describe('an order', () => {
     expect(from(SENT, REFUSED)).toEqual({ kind: 'refused', at: 9, code: 'order.veto', message: 'm' })
   })
 
-  it('goes back to an earlier verb when the host begins anew after a crash', () => {
+  it('returns to an earlier phase when the host restarts the step after a crash', () => {
     expect(from(SENT, progress('verifying'), progress('checking')).kind).toBe('checking')
   })
 
-  it('is not put back by sending it again or by a late receipt', () => {
+  it("doesn't move an order back when it is resent or a receipt arrives late", () => {
     expect(from(SENT, progress('applying'), SENT).kind).toBe('applying')
     expect(from(SENT, progress('applying'), reported({ state: 'received' })).kind).toBe('applying')
     expect(from(SENT, { ...SENT, at: 8 })).toEqual({ kind: 'sent', at: 8 })
   })
 
-  it('is superseded only while the host has not begun', () => {
+  it('supersedes an order only before the host has started it', () => {
     expect(from(SUPERSEDED)).toEqual({ kind: 'superseded', at: 4, by: 'ord-b' })
     expect(from(SENT, SUPERSEDED).kind).toBe('superseded')
     expect(from(SENT, progress('applying'), SUPERSEDED).kind).toBe('applying')
   })
 
-  it('that has ended stays as it ended', () => {
+  it('ignores further events once an order has ended', () => {
     for (const end of [DONE, FAILED, REFUSED, SUPERSEDED]) {
       const ended = from(end)
       expect(isEnded(ended)).toBe(true)
@@ -81,7 +81,7 @@ describe('an order', () => {
     }
   })
 
-  it('has begun once the host has received it', () => {
+  it('counts an order as started once the host has received it', () => {
     expect(
       [from(), from(SENT), from(SENT, reported({ state: 'received' })), from(DONE)].map(isBegun),
     ).toEqual([false, false, true, false])

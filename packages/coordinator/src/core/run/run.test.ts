@@ -17,8 +17,8 @@ const inState = (state: RunState): Run => ({ ...startRun('run-1', 'hash'), state
 const after = (state: RunState, event: RunEvent): string => transitionRun(inState(state), event).state.kind
 const all = (event: RunEvent): readonly string[] => STATES.map((state) => after(state, event))
 
-describe('a run', () => {
-  it('starts running', () =>
+describe('run state machine', () => {
+  it('starts a run in the running state', () =>
     expect(startRun('run-1', 'hash')).toEqual({
       id: 'run-1',
       forecast: 'hash',
@@ -26,7 +26,7 @@ describe('a run', () => {
       state: { kind: 'running' },
     }))
 
-  it('is done although agents are silent that have yet to get it, and names them', () => {
+  it('finishes a run despite offline agents, and lists them', () => {
     const left = [hostIdOf('two')]
     const event: RunEvent = { kind: 'planned', actions: 0, waits: 0, open: 0, left }
     const run = transitionRun(inState({ kind: 'waiting' }), event)
@@ -91,9 +91,9 @@ describe('a run', () => {
       { kind: 'order-failed', key: 'k', code: 'binary.hash', said },
       ['asking', 'asking', 'asking', 'failed', 'cancelled', 'superseded', 'done'],
     ],
-  ])('%s', (_what, event, kinds) => expect(all(event)).toEqual(kinds))
+  ])('moves each state correctly on %s', (_what, event, kinds) => expect(all(event)).toEqual(kinds))
 
-  it('counts what was sent and how it ended, also after a cancel', () => {
+  it('counts sends and results, even after a cancel', () => {
     const events: readonly RunEvent[] = [
       { kind: 'sent', key: 'k' },
       { kind: 'order-failed', key: 'k', code: 'step.tool', said },
@@ -106,7 +106,7 @@ describe('a run', () => {
     })
   })
 
-  it('forgets failures when it is retried, never what was done', () => {
+  it('resets failures on retry, but remembers completed actions', () => {
     const attempts = {
       a: { sent: 4, done: 0, failed: 4 },
       b: { sent: 2, done: 1, failed: 1 },
@@ -122,7 +122,7 @@ describe('a run', () => {
     })
   })
 
-  it('says what it may still become', () => {
+  it('classifies each state as active, retryable or over', () => {
     expect(
       STATES.map((state) =>
         [isActive({ state }), canRetry({ state }), isOver({ state })].map(Number).join(''),
@@ -130,7 +130,7 @@ describe('a run', () => {
     ).toEqual(['100', '100', '010', '010', '010', '001', '001'])
   })
 
-  it('says why it asks', () => {
+  it('explains why an action needs the operator', () => {
     const failed = { ...startRun('run-1', 'hash'), attempts: { k: { sent: 4, done: 0, failed: 4 } } }
     expect(whyAsk(failed, { key: 'k', kind: 'k3s.start' }, 'one').args).toMatchObject({
       host: 'one',

@@ -9,12 +9,12 @@ describe('edit distance', () => {
     ['abc', 'abd', 1],
     ['abc', 'acb', 1],
     ['kitten', 'sitting', 3],
-  ])('%s to %s is %i', (a, b, distance) => {
+  ])('measures the distance from %s to %s as %i', (a, b, distance) => {
     expect(editDistance(a, b)).toBe(distance)
     expect(editDistance(b, a)).toBe(distance)
   })
 
-  it('the nearest word is near enough, whatever its case and dashes', () => {
+  it('finds the closest word ignoring case and dashes, or null if none is close', () => {
     expect(nearest('apiendpoint', ['apiEndpoint', 'agents'])).toBe('apiEndpoint')
     expect(nearest('tls_sans', ['tlsSans'])).toBe('tlsSans')
     expect(nearest('x', ['apiEndpoint', 'agents'])).toBeNull()

@@ -8,7 +8,7 @@ const told = (text: string): readonly string[] => {
   return parsed.spec === null ? ['refused'] : parsed.notes.map(({ said }) => render(said))
 }
 
-it('a version that came after Drover is told, and taken', () => {
+it('accepts a k3s version newer than Drover knows, with a warning', () => {
   const newer = replaced('v1.36.2+k3s1', 'v1.37.0+k3s1')
   expect(told(newer)).toEqual([
     'k3s v1.37.0+k3s1 is newer than v1.36, the newest that Drover knows: the spec is checked by what holds for v1.36',
@@ -19,18 +19,18 @@ it('a version that came after Drover is told, and taken', () => {
   expect(told(replaced('v1.36.2+k3s1', 'v1.36.9+k3s1'))).toEqual([])
 })
 
-it('a wildcard is told where k3s drops it', () => {
+it('warns about a wildcard SAN on k3s versions that drop it', () => {
   const text = withLine('tlsSans: [k3s.example.org, "*.example.org"]')
   expect(told(text)).toEqual([expect.stringMatching(/^k3s v1\.36\.2\+k3s1 leaves \*\.example\.org out of/)])
   expect(told(text.replace('v1.36.2', 'v1.36.3'))).toEqual([])
   expect(told(text.replace('"*.example.org"', '*.example.org'))).toHaveLength(1)
 })
 
-it.each(['enP2p1s0', 'eth0.100', 'Büro', 'wg_home', 'bond0'])('%s is the name of an interface', (name) => {
+it.each(['enP2p1s0', 'eth0.100', 'Büro', 'wg_home', 'bond0'])('accepts %s as an interface name', (name) => {
   expect(told(replaced('10.0.0.0/24', name))).toEqual([])
 })
 
-it('the old taint of control planes is taken', () => {
+it('accepts the legacy master taint', () => {
   const taint = '{ taints: [{ key: node-role.kubernetes.io/master, effect: NoSchedule }] }'
   expect(told(replaced('{ count: 1, spread: site }', taint))).toEqual([])
 })

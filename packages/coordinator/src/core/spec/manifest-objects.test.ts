@@ -11,8 +11,8 @@ import { createTextCache } from './text-cache.ts'
 const HEAD = 'apiVersion: v1\nkind: ConfigMap\nmetadata: { name: a }\n'
 const nested = (depth: number): string => `${'['.repeat(depth)}${']'.repeat(depth)}`
 
-describe('a manifest', () => {
-  it.each(Object.entries(LARGE_MANIFESTS))('with %s is accepted', (_shape, make) => {
+describe('manifest parsing', () => {
+  it.each(Object.entries(LARGE_MANIFESTS))('accepts a large manifest with %s', (_shape, make) => {
     expect(readObjects(make(50_000)).fault).toBeNull()
   })
 
@@ -21,7 +21,7 @@ describe('a manifest', () => {
     ['a syntax error at the end', /^line \d{5}: a bracket opens here and isn't closed/],
     ['only open brackets', /^line 4: is nested too deeply$/],
     ['many large aliases', /^line \d+: its aliases stand for too much text/],
-  ])('with %s is refused', (shape, fault) => {
+  ])('rejects a large manifest with %s', (shape, fault) => {
     expect(readObjects(LARGE_BAD_MANIFESTS[shape]?.(120_000) ?? '').fault).toMatch(fault)
   })
 
@@ -33,7 +33,7 @@ describe('a manifest', () => {
     'a: !Ref b\nc: !Map { d: !!str 1 }\ne: !List [f]',
     'a: |+\r\n  x\r\n\r\nb: >-\r\n  y\r\n  z\r\n',
     '__proto__: { kind: Secret }\nconstructor: 1\n...\n',
-  ])('has the values that the library for specs reads: %j', (rest) => {
+  ])('parses the same values as the YAML library used for specs: %j', (rest) => {
     const [object] = readObjects(HEAD + rest).objects ?? []
     expect(object?.fields).toEqual(parse(HEAD + rest, { logLevel: 'silent' }))
   })
@@ -53,17 +53,17 @@ describe('a manifest', () => {
     ['a: &x [*x]', 'line 1: is nested too deeply'],
     [`a: ${nested(200)}`, 'line 4: is nested too deeply'],
     ['...\nb: 1', 'line 1: separate documents with a line of three dashes'],
-  ])('names the line and the mistake: %j', (rest, fault) => {
+  ])('reports the line and the mistake: %j', (rest, fault) => {
     expect(readObjects(HEAD + rest).fault).toBe(fault)
   })
 
-  it('that an earlier release approved keeps its file, although the check refuses it', () => {
+  it("keeps the file of a manifest that an earlier release approved but today's check rejects", () => {
     const text = `${HEAD}a: ${nested(200)}\n`
     expect(checkedManifest(text).fault).toMatch('nested too deeply')
     expect(approvedManifest(text).files.map((file) => file.text.endsWith(text))).toEqual([true])
   })
 
-  it('with more pods than a host watches still has a file that the host accepts', () => {
+  it('caps the watched pods so that hosts still accept the file', () => {
     const pods = Array.from(
       { length: 300 },
       (_, n) => `{ apiVersion: v1, kind: Pod, metadata: { name: p${n} } }`,
@@ -72,12 +72,12 @@ describe('a manifest', () => {
     expect(readManifest(file?.text ?? '')?.pods).toHaveLength(256)
   })
 
-  it('that is empty is refused with the reason', () => {
+  it('rejects an empty manifest file', () => {
     const { faults } = parseSpec(`${GOOD}addons: [{ name: a, manifest: a.yaml }]`, null, { 'a.yaml': '' })
     expect(faults.map(({ reason }) => reason)).toEqual(['is empty'])
   })
 
-  it('counts once for each add-on that names its file', () => {
+  it('counts a file towards the size limit once for each add-on that uses it', () => {
     const addons = ['a', 'b', 'c'].map((name) => `{ name: ${name}, manifest: a.yaml }`).join(', ')
     const { faults } = parseSpec(`${GOOD}addons: [${addons}]`, null, { 'a.yaml': HEAD.padEnd(400_000) })
     expect(faults.map(({ reason }) => reason).join()).toMatch('together are larger than 1 MiB')
@@ -88,17 +88,17 @@ describe('add-on values', () => {
   const faultOf = (value: string): string =>
     faultsOf(`${GOOD}addons:\n  - name: traefik\n    values:\n      a: ${value}\n`).join()
 
-  it('can be nested up to a limit', () => {
+  it('accepts nested values up to a depth limit', () => {
     expect(faultOf(nested(90))).toBe('')
     expect(faultOf(nested(200))).toMatch(/^12:\d+ : this is nested too deeply$/)
   })
 
-  it('are refused unread where they have more tokens than a spec can have', () => {
+  it('rejects values with too many tokens before parsing them', () => {
     expect(faultOf(']'.repeat(30_000))).toMatch('more than 4000 lines and values')
     expect(faultOf(`"${']'.repeat(30_000)}"`)).toBe('')
   })
 
-  it("aren't repeated in a message where their line is long", () => {
+  it("doesn't repeat a long line in the error message", () => {
     expect(faultOf(`@${'a'.repeat(10_000)}`).length).toBeLessThan(500)
   })
 })

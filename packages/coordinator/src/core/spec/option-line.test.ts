@@ -23,11 +23,11 @@ const WRONG = [
   '"a: b"',
 ]
 
-describe('a refused value of an option', () => {
+describe('suggestions for an invalid option value', () => {
   const table = optionTable('')
   const roles = { server: 'serverOptions', agent: 'agentOptions', both: 'options' } as const
 
-  it.each(Object.entries(table))('%s: the line that is told is taken', (name, { on, args }) => {
+  it.each(Object.entries(table))('suggests only valid lines for %s', (name, { on, args }) => {
     const section = (line: string): string => withOption(line).replace('options:', `${roles[on]}:`)
     const flags = Object.keys(args ?? {}).map((flag) => `["${flag}=?"]`)
     const faults = [...WRONG, ...flags].flatMap((value) => faultsOf(section(`${name}: ${value}`)))
@@ -55,9 +55,9 @@ describe('a refused value of an option', () => {
     ['debug: 0', 'debug: false'],
     ['kubelet-arg: [max-pod=200]', 'kubelet-arg: [max-pods=100]'],
     ['kube-apiserver-arg: [anonymous-auth=true]', undefined],
-  ])('%s becomes %s', (typed, line) => expect(told(typed)).toBe(line))
+  ])('corrects %s to %s', (typed, line) => expect(told(typed)).toBe(line))
 
-  it('flags may be typed as on the command line, or as keys', () => {
+  it('accepts component flags in command-line form or as keys', () => {
     for (const typed of ['--max-pods=200', '[max-pods: 200]', '{ max-pods: 200 }', '["--max-pods=200"]'])
       expect([parseSpec(withOption(`kubelet-arg: ${typed}`)).spec?.options['kubelet-arg']].flat()).toEqual([
         'max-pods=200',
@@ -65,7 +65,7 @@ describe('a refused value of an option', () => {
   })
 })
 
-it('of two ranges the first that can stay is told, as a line', () => {
+it('suggests the first usable range when a field has two', () => {
   const text = replaced(
     '10.0.0.0/24',
     '10.0.0.0/24, pods: "fd00:42::/56,10.44.0.0/16", services: ["10.45.0.0/16", "fd00:43::/112"]',

@@ -8,12 +8,12 @@ import { OWNED_OPTIONS, ownedBy, refusedBecause } from './owned-options.ts'
 const VERSION = 'v1.36.2+k3s1'
 const table = optionTable(VERSION)
 
-describe('the table of options', () => {
-  it('holds nothing that Drover owns', () => {
+describe('the k3s option table', () => {
+  it('contains no option that Drover sets itself', () => {
     expect(Object.keys(table).filter((name) => refusedBecause(name) !== undefined)).toEqual([])
   })
 
-  it('has choices only for words, and pairs only for lists', () => {
+  it('has choices only for strings and lists, and flag pairs only for lists', () => {
     const options = Object.values(table)
     const typesOf = (has: (option: Option) => boolean): ReadonlySet<string> =>
       new Set(options.filter(has).map(({ type }) => type))
@@ -23,20 +23,20 @@ describe('the table of options', () => {
       expect(ConfigValueSchema.safeParse(choice).success).toBe(true)
   })
 
-  it('no inherited name is an option', () => {
+  it("doesn't treat inherited object properties as options", () => {
     expect(findOption('constructor', VERSION)).toBeUndefined()
     expect(refusedBecause('constructor')).toBeUndefined()
     expect(findOption('toString', VERSION)).toBeUndefined()
   })
 
-  it('says for each owned option what to do instead', () => {
+  it('gives an alternative for each option that Drover sets', () => {
     for (const advice of Object.values(OWNED_OPTIONS)) expect(advice.length).toBeGreaterThan(10)
     expect(ownedBy('etcd-snapshot-dir')).toBe('use snapshots in the spec')
     expect(ownedBy('etcd-arg')).toMatch(/timing/)
   })
 })
 
-describe('the options of a role', () => {
+describe('k3sOptionsFor', () => {
   const spec = buildSpec({
     options: {
       disable: 'traefik',
@@ -48,7 +48,7 @@ describe('the options of a role', () => {
     agentOptions: { 'kubelet-arg': 'max-pods=99' },
   })
 
-  it('are the common ones that it knows, with its own over them', () => {
+  it("merges the common options that a role accepts with the role's own", () => {
     expect(optionsFor(spec, 'server')).toEqual({
       disable: ['traefik'],
       debug: false,
@@ -59,7 +59,7 @@ describe('the options of a role', () => {
     expect(optionsFor(spec, 'agent')).toEqual({ debug: true, 'kubelet-arg': ['max-pods=99'] })
   })
 
-  it('an agent takes the registry of all images from its server', () => {
+  it('gives system-default-registry only to servers, from which agents inherit it', () => {
     const one = buildSpec({ options: { 'system-default-registry': 'registry.example.org' } })
     expect(optionsFor(one, 'server')).toEqual({ 'system-default-registry': 'registry.example.org' })
     expect(optionsFor(one, 'agent')).toEqual({})

@@ -2,15 +2,15 @@ import { faultsOf, GOOD, replaced, withLine } from '@drover/test/kit/builders/sp
 import { describe, expect, it } from 'vitest'
 import { parseSpec } from './parse-spec.ts'
 
-describe('a spec that is right', () => {
-  it('is read with its defaults', () => {
+describe('a valid spec', () => {
+  it('fills in the defaults', () => {
     const { spec, faults } = parseSpec(GOOD)
     expect(faults).toEqual([])
     expect(spec?.network).toEqual({ node: '10.0.0.0/24', pods: '10.42.0.0/16', services: '10.43.0.0/16' })
     expect(spec?.k3s.origin).toBe('release')
   })
 
-  it('can say labels, taints, more names for the certificate and air-gap images', () => {
+  it('accepts labels, taints, extra SANs and air-gap images', () => {
     const { faults } = parseSpec(`cluster: prod
 k3s:
   version: v1.36.2+k3s1
@@ -30,7 +30,7 @@ tlsSans: [203.0.113.7, k3s.example.org, "*.k3s.example.org", "2001:db8::7"]
     expect(faults).toEqual([])
   })
 
-  it('can say the seven flags of a hardened server with its ingress elsewhere', () => {
+  it('accepts the settings of a hardened server with an external ingress', () => {
     const { spec, faults } = parseSpec(`cluster: prod
 k3s: { version: v1.36.2+k3s1 }
 servers: { names: [vps1] }
@@ -47,16 +47,16 @@ options:
   })
 })
 
-describe('words that YAML reads as something else', () => {
+describe('strings that YAML reads as other types', () => {
   it.each(['1234567890'.repeat(6) + '1234', `1e${'3'.repeat(62)}`, '0'.repeat(64)])(
-    'the hash %s stays what was typed',
+    'keeps the hash %s as typed',
     (hash) => {
       const text = replaced('origin: release', `origin: release, sha256: { amd64: ${hash} }`)
       expect(parseSpec(text).spec?.k3s.sha256?.amd64).toBe(hash)
     },
   )
 
-  it('labels too', () => {
+  it('keeps label values as typed', () => {
     const text = replaced('role: worker', 'role: true, rack: 07, gpu:')
     expect(parseSpec(text).spec?.agents?.select).toEqual({ role: 'true', rack: '07', gpu: '' })
   })
@@ -81,33 +81,33 @@ describe('YAML', () => {
     ],
     ['keys that are no words', '? [a]\n: 1\n', ['1:1 : a key must be a plain word']],
     ['5 MiB', 'a: b\n'.repeat(1_048_576), ['null:null : the spec is longer than 262144 characters']],
-  ])('%s are refused', (_what, text, faults) => expect(faultsOf(text)).toEqual(faults))
+  ])('rejects %s', (_what, text, faults) => expect(faultsOf(text)).toEqual(faults))
 
   it.each([
     ['an empty text', ''],
     ['a list', '- a\n'],
     ['a word', 'prod\n'],
-  ])('%s is no spec', (_what, text) => {
+  ])('rejects %s as not being a spec', (_what, text) => {
     expect(faultsOf(text)).toEqual([expect.stringContaining('1:1 : this is no cluster spec')])
   })
 
-  it('is not exhausted by depth', () => {
+  it('rejects deeply nested input without exhausting the stack', () => {
     const block = Array.from({ length: 700 }, (_, depth) => `${' '.repeat(depth)}a:\n`).join('')
     expect(faultsOf('['.repeat(3000))).toEqual([expect.stringMatching(/^1:\d+ : this is nested too deeply$/)])
     expect(faultsOf(block)).toEqual(['null:null : the spec is nested too deeply'])
   })
 
-  it('010 is 8 to some and 10 to others', () =>
+  it('rejects the ambiguous number 010', () =>
     expect(faultsOf(replaced('count: 1', 'count: 010'))).toEqual([
       '4:12 servers.count: must be a whole number, such as count: 3',
     ]))
 
-  it('1_000 is a word, not a number', () =>
+  it('rejects 1_000 as a number', () =>
     expect(faultsOf(replaced('count: 1', 'count: 1_000'))).toEqual([
       '4:12 servers.count: must be a whole number, such as count: 3',
     ]))
 
-  it('a key that would reach a prototype is refused like any other', () => {
+  it('rejects __proto__ like any other unknown key', () => {
     expect(faultsOf(withLine('__proto__: { x: 1 }'))).toEqual([
       expect.stringMatching(/^9:1 __proto__: is unknown here/),
     ])
@@ -122,7 +122,7 @@ describe('secrets', () => {
     'k3s-password: hunter2',
     `tlsSans: ["K10${'a'.repeat(64)}::server:xyz"]`,
     'tlsSans: ["abcdef.0123456789abcdef"]',
-  ])('%s is refused, and the value is not shown', (line) => {
+  ])('rejects %s without showing the value', (line) => {
     const { faults } = parseSpec(
       line.startsWith('options') ? replaced('options: { disable: [traefik] }', line) : withLine(line),
     )
@@ -131,18 +131,18 @@ describe('secrets', () => {
     expect(faults[0]?.value).toBeNull()
   })
 
-  it('an option that only sounds like one is not', () => {
+  it('accepts an option whose name only sounds like a secret', () => {
     expect(faultsOf(replaced('disable: [traefik]', 'secrets-encryption: true'))).toEqual([])
   })
 })
 
-describe('faults', () => {
-  it('show the value given, shortened', () => {
+describe('spec errors', () => {
+  it('includes the given value, truncated', () => {
     expect(parseSpec(replaced('prod', `"${'x'.repeat(300)}"`)).faults[0]?.value).toBe(`${'x'.repeat(100)}…`)
     expect(parseSpec(replaced('count: 1', 'count: [1]')).faults[0]?.value).toBe('[1]')
   })
 
-  it('come all at once', () => {
+  it('reports all errors at once', () => {
     expect(
       faultsOf(replaced('prod', 'X').replace('v1.36.2+k3s1', 'newest').replace('sqlite', 'postgres')),
     ).toEqual([

@@ -13,12 +13,12 @@ it.each([
     { 'flannel-backend': 'wireguard-native', 'disable-helm-controller': true },
     true,
   ],
-])('%s', (_what, serverOptions, alike) => {
+])('compares the options that agents inherit after a change to %s', (_what, serverOptions, alike) => {
   const before = buildSpec({ serverOptions: { 'flannel-backend': 'wireguard-native' } })
   expect(isSharedAlike(before, buildSpec({ serverOptions }))).toBe(alike)
 })
 
-it('counts how often the settings changed that agents take over from their servers, and nothing else', () => {
+it('increments the generation only when the settings that agents inherit change', () => {
   const [vxlan, hostGw] = [buildSpec(), buildSpec({ serverOptions: { 'flannel-backend': 'host-gw' } })]
   const next = (
     previous: ReturnType<typeof buildInput> | null,

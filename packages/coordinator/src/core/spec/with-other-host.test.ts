@@ -7,13 +7,13 @@ const servers = { names: ['one', 'two'] }
 it.each([
   ['a server', 'two', { servers: { names: ['one', 'spare'] }, agents: { names: ['w1'] } }],
   ['an agent', 'w1', { servers, agents: { names: ['spare'] } }],
-])('another host takes the place of %s', (_which, name, wanted) =>
+])('replaces %s with another host', (_which, name, wanted) =>
   expect(withOtherHost(buildSpec({ servers, agents: { names: ['w1'] } }), name, 'spare')).toMatchObject(
     wanted,
   ),
 )
 
-it('an agent may have no successor, a server has to', () => {
+it('removes an agent without a replacement, but never a server', () => {
   const spec = buildSpec({ servers, agents: { names: ['w1'] } })
   expect(Object.keys(withOtherHost(spec, 'w1', undefined))).not.toContain('agents')
   expect(withOtherHost(spec, 'two', undefined)).toEqual(spec)

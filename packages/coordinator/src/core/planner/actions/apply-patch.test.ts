@@ -8,8 +8,8 @@ import { applyPatch, effectOf } from './apply-patch.ts'
 const ONE = hostIdOf('one')
 const view = freeze(buildView('home', [buildHost({ name: 'one', online: false })]))
 
-describe('a patch', () => {
-  it('replaces whole facts, stamps them, and shows the host as connected', () => {
+describe('applyPatch', () => {
+  it('replaces facts entirely, timestamps them and marks the host online', () => {
     const next = applyPatch(view, { hosts: { [ONE]: { images: { a: 'b' } } }, cluster: { api: 'up' } }, 7)
     expect(next.hosts[ONE]?.own).toMatchObject({ images: { a: 'b' }, binary: null })
     expect(next.hosts[ONE]?.seenAt).toBe(7)
@@ -17,12 +17,12 @@ describe('a patch', () => {
     expect(next.facts).toEqual({ api: { value: 'up', seenAt: 7 } })
   })
 
-  it('leaves out hosts that the view lacks, and changes nothing where it is empty', () => {
+  it('ignores unknown hosts, and changes nothing for an empty patch', () => {
     expect(applyPatch(view, { hosts: { [hostIdOf('gone')]: { node: 'ready' } } }, 7)).toEqual(view)
     expect(applyPatch(view, {}, 7)).toEqual(view)
   })
 
-  it('a step of a kind that is not known predicts nothing', () => {
+  it('predicts no effect for an unknown step kind', () => {
     const why = { code: 'wait.node.ends', args: {} } as const
     expect(
       effectOf(view, {

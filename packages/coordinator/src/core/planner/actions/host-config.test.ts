@@ -23,8 +23,8 @@ const spec = buildSpec({
 })
 const { input } = buildInput({ hosts, spec })
 
-describe('the settings of a host', () => {
-  it('of a server', () => {
+describe('hostConfig', () => {
+  it("builds a server's config", () => {
     expect(hostConfig(input, hostIdOf('one'))).toEqual({
       'advertise-address': '10.0.0.11',
       'agent-token-file': '/etc/rancher/k3s/drover-agent-token',
@@ -41,7 +41,7 @@ describe('the settings of a host', () => {
     })
   })
 
-  it('of an agent: it never gets the server token', () => {
+  it("builds an agent's config without the server token", () => {
     expect(hostConfig(input, hostIdOf('two'))).toEqual({
       'flannel-iface': 'eth0',
       'node-ip': '10.0.0.12',
@@ -52,7 +52,7 @@ describe('the settings of a host', () => {
     })
   })
 
-  it('are what a step takes, and say nothing that is no etcd cluster', () => {
+  it('builds configs that the step accepts, without etcd keys on SQLite', () => {
     for (const name of ['one', 'two']) {
       const config = hostConfig(input, hostIdOf(name))
       expect(K3sConfigSchema.safeParse(config).success).toBe(true)
@@ -60,7 +60,7 @@ describe('the settings of a host', () => {
     }
   })
 
-  it('on etcd: the seed alone makes the cluster, the others join by it, and the seed has the same settings however many there are', () => {
+  it('gives only the first server cluster-init, with the same config for any number of servers', () => {
     const three = ['one', 'two', 'three'].map((name, index) =>
       buildHost({ name, ip: `10.0.0.${String(11 + index)}` }),
     )
@@ -92,7 +92,7 @@ describe('the settings of a host', () => {
     expect(configsOf(['one'])).toEqual([seed])
   })
 
-  it('on etcd: every server gets the limit of the spec for its data, if there is one', () => {
+  it("passes the spec's etcd quota to every server", () => {
     const argsFor = (etcd: ClusterSpec['etcd']): unknown => {
       const spec = buildSpec({ datastore: 'etcd', ...(etcd === undefined ? {} : { etcd }) })
       const { input: one } = buildInput({ hosts: [buildHost({ name: 'one', ip: '10.0.0.11' })], spec })
@@ -102,7 +102,7 @@ describe('the settings of a host', () => {
     expect(argsFor({ quotaGb: 2 })).toEqual(argsFor(undefined))
   })
 
-  it('an IPv6 server is reached in brackets', () => {
+  it('puts an IPv6 address in brackets in the API URL', () => {
     expect(apiUrl('fd00::11')).toBe('https://[fd00::11]:6443')
     expect(apiUrl('k3s.example.org')).toBe('https://k3s.example.org:6443')
   })

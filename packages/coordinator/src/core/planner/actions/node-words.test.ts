@@ -33,21 +33,21 @@ const spec = buildSpec({
   nodes: { rtx: { taints: [taint] }, jetson: { labels: { tier: 'edge' } }, nobody: {} },
 })
 
-describe('labels and taints of one host', () => {
+describe('desiredLabelsAndTaints', () => {
   const built = buildInput({ hosts, spec })
   const words = (name: string): readonly string[] => {
     const { labels, taints } = nodeWordsOf(built.input, hostIdOf(name))
     return [...labels, ...taints]
   }
 
-  it('are those of its role, of itself, and of its hardware', () => {
+  it("combines the labels and taints from the role, the host's entry and its hardware", () => {
     expect(words('one')).toEqual([])
     expect(words('rtx')).toEqual(['gpu=nvidia', 'tier=web', 'own=gpu:NoSchedule'])
     expect(words('plain')).toEqual(['tier=web', 'own=web:NoSchedule'])
     expect(words('jetson')).toEqual(['tier=edge', 'own=web:NoSchedule'])
   })
 
-  it('that were measured are explained, and stay while the host tells nothing', () => {
+  it('explains detected GPU labels, and keeps them while the host reports no GPU data', () => {
     const why = built.settled.why.map(render).filter((line) => line.includes('GPU') || line.includes('gpu'))
     expect(why).toEqual([
       'rtx gets the label gpu=nvidia, by its hardware',
@@ -61,7 +61,7 @@ describe('labels and taints of one host', () => {
     })
   })
 
-  it('come to hosts that each have the binary of their own architecture', () => {
+  it("installs the binary for each host's own architecture", () => {
     const { artifacts } = built.settled
     const installs = planCluster(built.input).actions.flatMap(({ kind, host, params }) =>
       kind === 'binary.install' && 'arch' in params ? [[host, params.arch, params.sha256]] : [],
@@ -70,7 +70,7 @@ describe('labels and taints of one host', () => {
     expect(installs).toContainEqual([hostIdOf('rtx'), 'amd64', artifacts.amd64?.binary])
   })
 
-  it('of a name that no host has are said; so are images that a host of another architecture lacks', () => {
+  it("reports an unknown name under nodes, and missing images for a host's architecture", () => {
     const images = { amd64: [{ name: 'k3s-airgap-images-amd64.tar.zst', sha256: 'a'.repeat(64) }] }
     const found = (origin: 'release' | 'cache'): readonly string[] =>
       planCluster({ ...built.input, spec: { ...spec, k3s: { ...spec.k3s, origin, images } } }).findings.map(

@@ -16,7 +16,7 @@ const made = (...addons: readonly AddonSpec[]): readonly Manifest[] =>
 const object = (kind: string, name: string, more = ''): string =>
   `apiVersion: v1\nkind: ${kind}\nmetadata: { name: ${name} }\n${more}`
 
-it('says which pods and charts are to be looked at', () => {
+it("lists the pods and charts to watch in a manifest's header", () => {
   const manifest = [
     object('Deployment', 'web', 'spec: { replicas: 2 }\n'),
     object('StatefulSet', 'off', 'spec: { replicas: 0 }\n'),
@@ -32,7 +32,7 @@ it('says which pods and charts are to be looked at', () => {
   expect([apps?.text.endsWith(manifest), more]).toEqual([true, []])
 })
 
-it('gives new kinds a file of their own, before those who use them', () => {
+it('puts CRDs in their own file, before the objects that use them', () => {
   const crd = object('CustomResourceDefinition', 'things.example.com')
   const files = made(
     { name: 'apps', manifest: `${object('Thing', 'a')}---\n${crd}` },
@@ -42,7 +42,7 @@ it('gives new kinds a file of their own, before those who use them', () => {
   expect(files.map(({ text }) => text.includes('things.example.com'))).toEqual([true, false, true])
 })
 
-it('makes the same bytes of the same spec', () => {
+it('renders identical files for identical specs', () => {
   const addon = { name: 'apps', manifest: object('Pod', 'web') }
   expect(made(addon)).toEqual(made({ ...addon }))
   expect(made()).toEqual([])
@@ -56,7 +56,7 @@ const chartOf = (...addons: readonly AddonSpec[]): Chart & { readonly values: un
 }
 
 it.each(['metallb', 'longhorn', 'cert-manager', 'traefik', 'monitoring'])(
-  'has k3s install the chart of %s, and leave it alone where an upgrade fails',
+  'has k3s install the %s chart without uninstalling it when an upgrade fails',
   (name) => {
     const [chart] = made({ name })
     expect(readManifest(chart?.text ?? '')?.charts).toEqual([`kube-system/drover-${name}`])
@@ -70,7 +70,7 @@ it.each(['metallb', 'longhorn', 'cert-manager', 'traefik', 'monitoring'])(
   },
 )
 
-it('puts the values of the spec over its own, and takes a chart from elsewhere', () => {
+it('lets the spec override default values and the chart source', () => {
   const values = { persistence: { defaultClass: true }, more: [1] }
   expect(chartOf({ name: 'longhorn', values }).values).toEqual({
     persistence: { defaultClass: true, defaultClassReplicaCount: 1 },
@@ -83,7 +83,7 @@ it('puts the values of the spec over its own, and takes a chart from elsewhere',
   expect(chartOf({ name: 'longhorn', chart: 'https://a.example/b.tgz' }).spec['version']).toBeUndefined()
 })
 
-it('writes what needs a chart into files of their own, after it', () => {
+it('puts objects that depend on a chart in separate files after it', () => {
   const files = made(
     { name: 'metallb', pool: ['10.0.0.100-10.0.0.150'] },
     { name: 'cert-manager', email: 'a@example.com' },
@@ -106,7 +106,7 @@ it('writes what needs a chart into files of their own, after it', () => {
   expect(files[1]?.text).toContain('interfaces:\n    - eth0')
 })
 
-it('has Traefik take the ports of hosts where nothing gives addresses to Services', () => {
+it('runs Traefik on host ports when no load balancer assigns Service addresses', () => {
   const valuesWith = (disable: string[], ...more: readonly AddonSpec[]): unknown => {
     const spec = buildSpec({ addons: [{ name: 'traefik' }, ...more], options: { disable } })
     const [file] = wantedManifests(buildInput({ hosts: [buildHost({ name: 'one' })], spec }).input)
@@ -121,7 +121,7 @@ it('has Traefik take the ports of hosts where nothing gives addresses to Service
   expect(valuesWith([])).toMatchObject({ service: { spec: { externalTrafficPolicy: 'Local' } } })
 })
 
-it('turns off what an add-on takes the place of, and opens its ports between nodes', () => {
+it('disables the k3s components that an add-on replaces, and opens its ports between nodes', () => {
   const spec = buildSpec({ addons: [{ name: 'metallb' }], options: { disable: ['traefik', 'servicelb'] } })
   expect(optionsFor(spec, 'server')['disable']).toEqual(['traefik', 'servicelb'])
   expect(optionsFor(buildSpec({ addons: [{ name: 'traefik' }] }), 'server')['disable']).toEqual(['traefik'])
@@ -137,7 +137,7 @@ it.each([
   ['agents', 'DoesNotExist'],
   ['servers', 'Exists'],
   ['all', undefined],
-] as const)('has Traefik run where its ports are open: on %s', (on, operator) => {
+] as const)('schedules Traefik on the hosts where its ports are open: %s', (on, operator) => {
   const spec = buildSpec({
     addons: [{ name: 'traefik' }],
     firewall: { admins: ['10.0.0.0/24'], expose: [{ ports: ['ingress'], to: 'anyone', on }] },
@@ -146,7 +146,7 @@ it.each([
   expect(/control-plane\s+operator: (\w+)/.exec(file?.text ?? '')?.[1]).toBe(operator)
 })
 
-it('has servers give a chart of the cache themselves, by a name that changes with it', () => {
+it('serves a cached chart from the servers under a name that includes its hash', () => {
   const addon = { name: 'metallb', chart: `sha256:${'ab'.repeat(32)}` }
   expect(made(addon)[0]?.chart).toBe('ab'.repeat(32))
   expect(chartOf(addon).spec['chart']).toBe(
@@ -154,7 +154,7 @@ it('has servers give a chart of the cache themselves, by a name that changes wit
   )
 })
 
-it("gives monitoring Drover's alerts and board, with the labels that they are found by", () => {
+it("adds Drover's alerts and dashboard to monitoring, with their discovery labels", () => {
   const [, board] = made({ name: 'monitoring' })
   expect(board?.text.split('---\n').map((text): unknown => parse(text))).toMatchObject([
     {

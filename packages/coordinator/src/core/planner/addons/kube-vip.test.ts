@@ -19,7 +19,7 @@ const made = (by: 'kube-vip' | 'keepalived', electionMs?: number): readonly Mani
 const valueOf = (text: string, name: string): string | undefined =>
   new RegExp(`name: ${name}, value: "(.*)" }`).exec(text)?.[1]
 
-it('a pod on each server keeps the address, each by its own API, from before the first start on', () => {
+it('runs a kube-vip pod on each server against the local API, from the first start', () => {
   const [file, ...more] = made('kube-vip')
   const text = file?.text ?? ''
   expect([file?.name, file?.isEarly, more]).toEqual(['kube-vip', true, []])
@@ -34,7 +34,7 @@ it('a pod on each server keeps the address, each by its own API, from before the
   expect(made('keepalived')).toEqual([])
 })
 
-it('its lease outlasts an election of etcd', () => {
+it('makes the kube-vip lease outlast an etcd election', () => {
   const timesOf = (electionMs: number): readonly (string | undefined)[] =>
     ['vip_leaseduration', 'vip_renewdeadline', 'vip_retryperiod'].map((name) =>
       valueOf(made('kube-vip', electionMs)[0]?.text ?? '', name),

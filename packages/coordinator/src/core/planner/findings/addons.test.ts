@@ -26,7 +26,7 @@ const told = (pool: string, ...ips: readonly string[]): readonly string[] => {
   return findAddons(input).map(({ level, said }) => `${level}: ${render(said)}`)
 }
 
-it('takes free addresses of the network that the hosts are in', () => {
+it("accepts a pool only if its addresses are unused and in the hosts' network", () => {
   expect(told('10.0.0.100-10.0.0.150', '10.0.0.11', '10.0.0.12')).toEqual([])
   expect(told('10.0.0.0/24', '10.0.0.11')).toEqual([
     'fatal: 10.0.0.11 in the pool 10.0.0.0/24 is the address of one',
@@ -40,7 +40,7 @@ it('takes free addresses of the network that the hosts are in', () => {
   ])
 })
 
-it('says which data go with what leaves the spec', () => {
+it('warns which data is deleted when an add-on is removed from the spec', () => {
   const before: ClusterSpec['addons'] = [{ name: 'apps', manifest: MANIFEST }, { name: 'longhorn' }]
   const leaving = (after: ClusterSpec['addons']): readonly string[] =>
     buildInput({

@@ -24,8 +24,8 @@ const input = (one: ExistingK3s | null, two: ExistingK3s | null, adopts = [ONE, 
 const said = (of: PlanInput): readonly string[] =>
   findAdoption(of).map((found) => `${found.level} ${render(found.said)}`)
 
-describe('what speaks against taking over a k3s', () => {
-  it('is nothing where it runs as the spec says', () => {
+describe('checkAdoption', () => {
+  it('reports nothing when k3s runs as the spec says', () => {
     expect(said(input(server, agent))).toEqual([])
   })
 
@@ -69,11 +69,11 @@ describe('what speaks against taking over a k3s', () => {
       'note at the next start of k3s on one, node-ip changes from 10.0.0.11, fd00::11 to 10.0.0.11',
       { secondIp: 'fd00::11' },
     ],
-  ])('%s', (wanted, about) => {
+  ])('reports: %s', (wanted, about) => {
     expect(said(input({ ...server, ...about }, agent))).toEqual([wanted])
   })
 
-  it('are settings that Drover can not manage, unless they say what is so anyway', () => {
+  it("rejects flags that Drover can't manage, unless they have their default value", () => {
     const flags = { 'data-dir': ['/var/lib/rancher/k3s'], 'https-listen-port': ['6443'], rootless: ['false'] }
     const fatal = (of: PlanInput): readonly string[] => said(of).filter((line) => line.startsWith('fatal'))
     expect(fatal(input({ ...server, flags }, agent))).toEqual([])
@@ -94,7 +94,7 @@ describe('what speaks against taking over a k3s', () => {
     ])
   })
 
-  it('names the end of uploads to S3, and the snapshot settings that the spec does not follow', () => {
+  it("warns that S3 uploads stop, and lists the snapshot settings that the spec doesn't keep", () => {
     const flags = { 'etcd-s3': ['true'], 'etcd-snapshot-retention': ['48'], 'etcd-snapshot-dir': ['/srv'] }
     const plan = input({ ...server, datastore: 'etcd', flags }, agent)
     expect(said(plan)).toEqual([
@@ -114,7 +114,7 @@ describe('what speaks against taking over a k3s', () => {
     expect(advice.join()).toMatch(/drover rotate server-token home, then drover rotate agent-token home$/)
   })
 
-  it('are servers that no other one could join', () => {
+  it('rejects servers whose critical flags differ', () => {
     const other: ExistingK3s = { ...server, node: 'two', ip: '10.0.0.12', flags: { disable: ['traefik'] } }
     const flags = { disable: ['servicelb'], 'flannel-backend': ['host-gw'], v: ['2'] }
     expect(said(input({ ...server, flags }, other))).toContain(
@@ -122,7 +122,7 @@ describe('what speaks against taking over a k3s', () => {
     )
   })
 
-  it('are hosts of two clusters, and hosts on which none runs', () => {
+  it('rejects hosts from different clusters, and hosts without a running k3s', () => {
     expect(said(input(server, { ...agent, ca: 'd'.repeat(64) }))).toEqual([
       'fatal two belongs to another cluster than one',
     ])

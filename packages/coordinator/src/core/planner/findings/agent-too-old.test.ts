@@ -12,7 +12,7 @@ const ONE = hostIdOf('one')
 const spec = buildSpec({ servers: { names: ['one'] } })
 const input = settledInput(buildInput({ hosts: [buildHost({ name: 'one' })], spec }).input)
 
-it('a plan with a step that the agent would refuse has a fatal finding that says how to update it', () => {
+it('reports a fatal finding with update instructions when an agent is too old for a step', () => {
   const cordoned = {
     ...withFacts(input, { [ONE]: { drained: true, node: 'cordoned' } }),
     isIdle: true,

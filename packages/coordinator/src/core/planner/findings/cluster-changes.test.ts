@@ -18,6 +18,6 @@ it.each([
   [['10.43.0.10'], ['options.cluster-dns can\'t be changed on an existing cluster; it is "10.43.0.10"']],
   [[], ["options.cluster-dns can't be changed on an existing cluster; it is not set"]],
   [['10.43.0.53'], []],
-])('a cluster-dns of 10.43.0.53 in the spec is judged against the running %j', (running, messages) => {
+])('checks a cluster-dns of 10.43.0.53 in the spec against the running value %j', (running, messages) => {
   expect(findClusterChanges(inputOf(running, '10.43.0.53')).map(({ said }) => render(said))).toEqual(messages)
 })

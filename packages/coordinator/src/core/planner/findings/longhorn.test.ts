@@ -13,7 +13,7 @@ const found = (patch: Omit<HostPatch, 'name'>): readonly string[] => {
   return findAddons(input).map(({ said }) => render(said))
 }
 
-it('names hosts on which volumes of Longhorn would fail', () => {
+it('reports hosts on which Longhorn volumes would fail', () => {
   expect(
     found({ measured: { traits: { volumeTools: { iscsid: true, nfs: true, multipathd: false } } } }),
   ).toEqual([])
@@ -26,7 +26,7 @@ it('names hosts on which volumes of Longhorn would fail', () => {
   ])
 })
 
-it('asks nobody for packages that a step installs', () => {
+it("doesn't report missing packages that a step installs", () => {
   const measured = { traits: { volumeTools: { iscsid: false, nfs: false, multipathd: false } } }
   expect(found({ measured, facts: { ...BARE, installable: ['longhorn'] } })).toEqual([])
 })

@@ -27,8 +27,8 @@ const agent = (patch: Partial<HostPatch>): readonly string[] =>
     }).input,
   )
 
-describe('a machine', () => {
-  it('that is fit has no findings', () => expect(server({})).toEqual([]))
+describe('host requirements', () => {
+  it('reports nothing for a host that meets the requirements', () => expect(server({})).toEqual([]))
 
   it.each<[string, HostPatch['measured'], readonly string[]]>([
     [
@@ -84,9 +84,9 @@ describe('a machine', () => {
         'note one uses cgroup v1; Kubernetes 1.35 and later refuse it unless the kubelet has fail-cgroupv1=false',
       ],
     ],
-  ])('with %s', (_what, measured, findings) => expect(server({ measured: measured ?? {} })).toEqual(findings))
+  ])('checks a server with %s', (_what, measured, findings) => expect(server({ measured: measured ?? {} })).toEqual(findings))
 
-  it('an agent needs less: memory, ports and a quick disk', () => {
+  it('requires less memory, fewer ports and no fast disk for an agent', () => {
     expect(agent({ measured: { memoryMb: 600, fsyncP99Us: 90_000, usedPorts: ['tcp/6443 (x)'] } })).toEqual(
       [],
     )
@@ -96,7 +96,7 @@ describe('a machine', () => {
     ])
   })
 
-  it('cgroup v1 is no matter for those who were told, nor for older versions', () => {
+  it('accepts cgroup v1 with fail-cgroupv1=false, or on Kubernetes before 1.35', () => {
     expect(server({ measured: { cgroup: 'v1' } }, { 'kubelet-arg': ['fail-cgroupv1=false'] })).toEqual([])
     const spec = buildSpec({ k3s: { version: 'v1.34.1+k3s1' } })
     expect(
@@ -104,7 +104,7 @@ describe('a machine', () => {
     ).toEqual([])
   })
 
-  it('on which k3s has been started is not judged again: k3s itself now holds ports and disk', () => {
+  it('skips the checks once k3s has started, because k3s itself uses the ports and disk', () => {
     const used = { measured: { usedPorts: ['tcp/6443 (k3s)'], diskFreeMb: 100 } }
     const input = settledInput(buildInput({ hosts: [buildHost({ name: 'one', ...used })] }).input)
     expect(found(input)).toEqual([])
@@ -119,7 +119,7 @@ describe('a machine', () => {
     ).toEqual([])
   })
 
-  it('without an inventory is not judged by it', () => {
+  it('skips the checks for a host without an inventory', () => {
     const { input } = buildInput({
       hosts: [buildHost({ name: 'one' })],
       spec: buildSpec({ options: { 'protect-kernel-defaults': true } }),
@@ -138,23 +138,23 @@ describe('protect-kernel-defaults', () => {
   }
   const sysctls = { ...NO_SYSCTLS, later }
 
-  it('is no matter for people where a step sets the values', () => expect(server({}, option)).toEqual([]))
+  it('reports nothing about sysctls that a step will set', () => expect(server({}, option)).toEqual([]))
 
-  it('is refused where the kernel has other values that no step sets', () => {
+  it('rejects a host with a wrong kernel value that no step sets', () => {
     expect(server({ measured: { kernel } }, option)).toEqual([
       'fatal protect-kernel-defaults needs kernel.keys.root_maxkeys = 1000000, but one has 200',
     ])
     expect(server({ measured: { kernel } })).toEqual([])
   })
 
-  it('is refused where a later file would take a value away at the next boot', () => {
+  it('rejects a host where a later sysctl file would override a value at boot', () => {
     const refusal =
       'fatal on one, /etc/sysctl.d/99-mine.conf sets kernel.panic = 60 at every boot and so overrides /etc/sysctl.d/90-drover.conf; protect-kernel-defaults needs 10'
     expect(server({ facts: { sysctls } }, option)).toEqual([refusal])
     expect(server({ facts: { sysctls } })).toEqual([])
   })
 
-  it('does not stop a cluster that runs with it; what goes wrong at the next boot is said', () => {
+  it("doesn't block a running cluster, but warns about the next boot", () => {
     const spec = buildSpec({ options: option })
     const { input } = buildInput({ hosts: [buildHost({ name: 'one', measured: { kernel } })], spec })
     const settled = settledInput(input)
@@ -165,7 +165,7 @@ describe('protect-kernel-defaults', () => {
   })
 })
 
-describe('whose host it is', () => {
+describe('host ownership', () => {
   const claim = { cluster: 'shop', incarnation: 1, seed: ONE } as unknown as HostFacts['claim']
   it.each<[string, Partial<HostPatch>, readonly string[]]>([
     ['given to another cluster', { cluster: 'shop' }, ['fatal one belongs to cluster shop']],
@@ -178,9 +178,9 @@ describe('whose host it is', () => {
     ['ours', { cluster: 'home' }, []],
     ['pending', { state: 'pending' }, ['fatal one is pending']],
     ['revoked', { state: 'revoked' }, ['fatal one is revoked']],
-  ])('%s', (_what, patch, findings) => expect(server(patch)).toEqual(findings))
+  ])('checks a host that is %s', (_what, patch, findings) => expect(server(patch)).toEqual(findings))
 
-  it('keys that a later drop-in takes over are named', () => {
+  it('lists the config keys that a later drop-in overrides', () => {
     const { input } = buildInput({ hosts: [buildHost({ name: 'one' })] })
     const config = settledFacts(input, ONE).config
     const facts = {
@@ -203,7 +203,7 @@ describe('networks', () => {
     ]
     return found(buildInput({ hosts, spec: buildSpec({ network }) }).input)
   }
-  it('pods or services over a network that a host is on', () => {
+  it("rejects a pod or service CIDR that overlaps a host's network", () => {
     expect(with2({ ip: '10.42.9.9' })).toEqual([
       "fatal network.pods 10.42.0.0/16 overlaps the network 10.42.9.9/24 of two; pods couldn't reach what is there",
     ])
@@ -211,11 +211,11 @@ describe('networks', () => {
       "fatal network.services 10.43.0.0/16 overlaps the network 10.43.9.9/24 of two; pods couldn't reach what is there",
     ])
   })
-  it('the same address twice', () =>
+  it('rejects two hosts with the same address', () =>
     expect(with2({ ip: '10.0.0.11' })).toEqual(['fatal two and one both have the address 10.0.0.11']))
-  it('not the same address where neither has one: that is another finding', () =>
+  it("doesn't report a duplicate address when neither host has an address", () =>
     expect(with2({}, { node: '192.168.7.0/24' })).toEqual([]))
-  it('more hosts than there is room for', () => {
+  it('rejects a pod CIDR that is too small for the hosts', () => {
     expect(with2({}, { pods: '10.60.0.0/24' })).toEqual([
       'fatal network.pods 10.60.0.0/24 has room for 1 nodes, but the cluster has 2',
     ])
@@ -225,7 +225,7 @@ describe('networks', () => {
 const noWayBack = (to: string): string =>
   `note home can't go back from k3s ${to}+k3s1 to v1.36.2+k3s1 later: the only way back is before-${to}-k3s1-1, a snapshot that Drover takes first`
 
-describe('a cluster that exists', () => {
+describe('changes to an existing cluster', () => {
   const { input } = buildInput({ hosts: [buildHost({ name: 'one' })] })
   const running = settledInput(input)
   const changed = (patch: Parameters<typeof buildSpec>[0]): readonly string[] =>
@@ -272,9 +272,9 @@ describe('a cluster that exists', () => {
         'fatal going from k3s v1.36.2+k3s1 to v1.38.0+k3s1 skips a minor version: upgrade to v1.37 first',
       ],
     ],
-  ])('%s', (_what, patch, findings) => expect(changed(patch)).toEqual(findings))
+  ])('checks a spec change: %s', (_what, patch, findings) => expect(changed(patch)).toEqual(findings))
 
-  it('of which nothing has run yet may change anything', () => {
+  it('allows any change if k3s has never run', () => {
     const fresh = withFacts(running, { [ONE]: { k3s: null } })
     expect(
       found({
@@ -284,7 +284,7 @@ describe('a cluster that exists', () => {
     ).toEqual([])
   })
 
-  it('that is being deleted is not examined', () => {
+  it('skips the checks for a cluster that is being deleted', () => {
     const requests = [buildRequest('delete-cluster')]
     expect(found({ ...running, requests, spec: buildSpec({ network: { pods: '10.60.0.0/16' } }) })).toEqual(
       [],

@@ -30,8 +30,8 @@ const withK3s = (id: HostId, more: object): PlanInput => withFacts(whole, { [id]
 const found = (now: PlanInput): unknown[] =>
   findRotation(now, 'certificates').map(({ said: { code, args } }) => [code, args['hosts'] ?? args['host']])
 
-describe('a rotation', () => {
-  it('may begin while all is as it should be, also with an agent away', () => {
+describe('checkRotation', () => {
+  it('allows a rotation on a healthy cluster, even with an agent offline', () => {
     expect(found(whole)).toEqual([])
     expect(found(withOffline(whole, FOUR))).toEqual([])
   })
@@ -47,9 +47,9 @@ describe('a rotation', () => {
       ['finding.rotate-changing', 'one, two'],
     ],
     ['a Drover agent is too old', withCapability(whole, FOUR, 1), ['finding.agent-too-old', 'four']],
-  ])('is refused while %s', (_why, now, wanted) => expect(found(now)).toEqual([wanted]))
+  ])('rejects a rotation while %s', (_why, now, wanted) => expect(found(now)).toEqual([wanted]))
 
-  it('of encryption keys is refused while k3s would wait for the Node of a server that is gone', () => {
+  it('rejects an encryption key rotation while a server Node has no host', () => {
     const spec = { ...whole.spec, serverOptions: { 'secrets-encryption': true } }
     const encrypted = settledInput({ ...whole, spec })
     const refused = (what: Rotation): unknown =>
@@ -69,7 +69,7 @@ describe('a rotation', () => {
       { 'secrets-encryption': true, 'secrets-encryption-provider': 'secretbox' },
       ['finding.rotate-secretbox'],
     ],
-  ])('of encryption keys needs some that Drover can replace: %j', (serverOptions, wanted) => {
+  ])('allows an encryption key rotation only with a supported provider: %j', (serverOptions, wanted) => {
     const spec = { ...whole.spec, serverOptions }
     const other = findRotation({ ...whole, spec }, 'encryption-keys').map(({ said }) => said.code)
     expect(other.filter((code) => code !== 'finding.rotate-changing')).toEqual(wanted)

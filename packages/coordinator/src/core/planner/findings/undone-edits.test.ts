@@ -15,7 +15,7 @@ const found = (input: PlanInput): readonly string[] =>
     .findings.map(({ said }) => render(said))
     .filter((text) => text.includes('manifests'))
 
-it('a plan that restarts k3s on a server names the manifests whose changes that undoes', () => {
+it('lists the edited manifests that a server restart will overwrite', () => {
   expect(found(cluster)).toEqual([])
   const k3s = cluster.view.hosts[ONE]?.own.k3s ?? null
   if (k3s === null) throw new Error('no k3s')

@@ -19,7 +19,7 @@ const found = (input: PlanInput): readonly string[] =>
     .slice(1)
     .map(({ level, said }) => `${level} ${render(said)}`)
 
-it('an upgrade names what else upgrades k3s, and settings that only the k3s before can use', () => {
+it('reports other upgrade tools, and containerd templates tied to the old k3s', () => {
   const plan = 'plan system-upgrade/server of the system upgrade controller'
   expect(found(clusterOf({ managers: [plan], pinnedTemplates: ['/x/config-v3.toml.tmpl'] }))).toEqual([
     `asks ${plan} may upgrade this k3s too, and undo what Drover does`,
@@ -28,7 +28,7 @@ it('an upgrade names what else upgrades k3s, and settings that only the k3s befo
   expect(found(clusterOf(undefined))).toEqual([])
 })
 
-it('a host whose pods have nowhere to go is not drained', () => {
+it("notes that a host isn't drained when no other host can take its pods", () => {
   expect(found(clusterOf(undefined, { drain: true }))).toEqual([
     "note one isn't drained: no other host could take its pods",
   ])

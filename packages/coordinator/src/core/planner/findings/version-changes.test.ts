@@ -24,7 +24,7 @@ it.each([
   ['v1.33.5+k3s1', 'v1.34.1+k3s1', 'v1.33.7+k3s3'],
   ['v1.33.7+k3s2', 'v1.34.1+k3s1', 'v1.33.7+k3s3'],
   ['v1.32.9+k3s1', 'v1.33.8+k3s1', 'v1.33.7+k3s3'],
-])('etcd of %s goes to that of %s by way of %s', (have, want, first) => {
+])('requires an etcd upgrade from %s to %s to go through %s', (have, want, first) => {
   expect(against(have, want)).toEqual([
     `etcd in k3s ${want} can bring back members that were removed under ${have}, and the cluster would lose its quorum; ${first} cleans them up first`,
   ])
@@ -35,13 +35,13 @@ it.each([
   ['v1.33.7+k3s3', 'v1.34.1+k3s1'],
   ['v1.32.11+k3s3', 'v1.33.8+k3s1'],
   ['v1.34.1+k3s1', 'v1.35.0+k3s1'],
-])('%s goes to %s at once', (have, want) => expect(against(have, want)).toEqual([]))
+])('allows a direct upgrade from %s to %s', (have, want) => expect(against(have, want)).toEqual([]))
 
-it('says nothing of it where the objects are in SQLite', () => {
+it('needs no intermediate version on SQLite', () => {
   expect(against('v1.33.5+k3s1', 'v1.34.1+k3s1', 'sqlite')).toEqual([])
 })
 
-it('goes back within a minor version, and on etcd only as long as that can follow', () => {
+it("allows a downgrade within a minor version, unless etcd can't be downgraded", () => {
   expect(against('v1.34.3+k3s1', 'v1.34.1+k3s1')).toEqual([
     'k3s on one goes back from v1.34.3+k3s1 to v1.34.1+k3s1',
   ])

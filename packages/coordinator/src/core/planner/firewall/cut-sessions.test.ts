@@ -29,7 +29,7 @@ const cut = (
   return cutSessions({ ...host, own: { ...host.own, firewall: { ...host.own.firewall, ssh } } }, RULES)
 }
 
-it('tells who would be cut off, once each', () => {
+it('lists each SSH session that would be blocked once', () => {
   expect(
     cut(
       ['203.0.113.9', 22, '10.0.0.11'],
@@ -39,7 +39,7 @@ it('tells who would be cut off, once each', () => {
   ).toEqual(['203.0.113.9 to port 22', '198.51.100.7 to port 2222'])
 })
 
-it('leaves alone whom the rules name, who comes in by a tunnel, and the host itself', () => {
+it('ignores allowed peers, sessions through a tunnel, and loopback', () => {
   expect(
     cut(
       ['198.51.100.7', 22, '10.0.0.11'],
@@ -51,6 +51,6 @@ it('leaves alone whom the rules name, who comes in by a tunnel, and the host its
   ).toEqual([])
 })
 
-it('judges an address that nobody has measured as guarded', () => {
+it("treats a local address that isn't in the inventory as filtered", () => {
   expect(cut(['203.0.113.9', 22, '192.0.2.1'])).toHaveLength(1)
 })

@@ -7,18 +7,18 @@ const told = (
   reached: readonly number[] = asked,
 ): Testimony<string> => ({ witness, asked, reached })
 
-describe('what witnesses say', () => {
-  it('proves rules once each port was reached by somebody', () => {
+describe('evaluateTrial', () => {
+  it('passes once every required port was reached by some prober', () => {
     expect(judgeTrial([22, 6443], [told('two', [6443])])).toEqual({ kind: 'open' })
     expect(judgeTrial([22, 6443], [told('two', [6443]), told('desk', [22])])).toEqual({ kind: 'witnessed' })
   })
 
-  it('proves nothing where nobody was asked for anything', () => {
+  it('stays open when no port was probed', () => {
     expect(judgeTrial([], [told('two', [])])).toEqual({ kind: 'open' })
     expect(judgeTrial([22], [])).toEqual({ kind: 'open' })
   })
 
-  it('is in doubt as soon as one was turned away, whatever others say', () => {
+  it('fails as soon as one prober is blocked, whatever the others report', () => {
     expect(judgeTrial([22, 6443], [told('two', [22, 6443]), told('three', [22, 6443], [22])])).toEqual({
       kind: 'doubted',
       witness: 'three',

@@ -41,7 +41,7 @@ const open = (ruleset: Ruleset, from: string, proto: 'tcp' | 'udp' = 'tcp'): rea
     admits(ruleset, { from, proto, port }),
   )
 
-it('lets servers hear each other by VRRP where keepalived keeps an address for them', () => {
+it('allows VRRP between servers when keepalived manages the virtual IP', () => {
   const input = inputWith({ vip: { address: '10.0.0.50', by: 'keepalived' } })
   expect(rulesOf(input, 'one').vrrp).toBe(true)
   expect([rulesOf(input, 'two').vrrp, rulesOf(inputWith(), 'one').vrrp]).toEqual([undefined, undefined])
@@ -50,7 +50,7 @@ it('lets servers hear each other by VRRP where keepalived keeps an address for t
 describe('the firewall of two VPSes', () => {
   const input = inputWith()
 
-  it('is open on the server as its table says: SSH to admins, API and kubelet to nodes', () => {
+  it('opens SSH to admins, and the API and kubelet to nodes, on the server', () => {
     const ruleset = rulesOf(input, 'one')
     expect([
       open(ruleset, ADMIN),
@@ -61,7 +61,7 @@ describe('the firewall of two VPSes', () => {
     ]).toEqual([[22], [6443, 10_250], [8472], [], []])
   })
 
-  it('is open on the worker as its table says: HTTP to anyone', () => {
+  it('opens HTTP to anyone on the worker', () => {
     const ruleset = rulesOf(input, 'two')
     expect([
       open(ruleset, ADMIN),
@@ -72,7 +72,7 @@ describe('the firewall of two VPSes', () => {
     ]).toEqual([[22, 80, 443], [80, 443, 10_250], [8472], [80, 443], []])
   })
 
-  it('is the same for the same input, and names the ports that somebody must reach', () => {
+  it('is deterministic, and lists the ports that must stay reachable', () => {
     const again = inputWith()
     expect(desiredFirewall(again, hostIdOf('one'))).toEqual(desiredFirewall(input, hostIdOf('one')))
     expect(desiredFirewall(input, hostIdOf('one'))).toBe(desiredFirewall(input, hostIdOf('one')))
@@ -86,14 +86,14 @@ describe('the firewall of two VPSes', () => {
     expect(desiredFirewall(input, hostIdOf('one'))?.rules).toBe(rulesDigest(rulesOf(input, 'one')))
   })
 
-  it('keeps pods and services off the guarded interfaces', () =>
+  it('blocks pod and service addresses on the filtered interfaces', () =>
     expect(rulesOf(input, 'one')).toMatchObject({ guarded: ['eth0'], overlay: ['10.42.0.0/15'] }))
 
-  it('is none where the spec has none', () =>
+  it('returns null when the spec has no firewall', () =>
     expect(desiredFirewall(buildInput({ hosts }).input, hostIdOf('one'))).toBeNull())
 })
 
-describe('what the spec opens besides', () => {
+describe('additional open ports', () => {
   it('opens the ports of the embedded registry on every node, with the API', () => {
     expect(open(rulesOf(inputWith({ options: { 'embedded-registry': true } }), 'two'), '10.0.0.11')).toEqual([
       80, 443, 5001, 6443, 10_250,
@@ -110,7 +110,7 @@ describe('what the spec opens besides', () => {
     ).toEqual([51_820])
   })
 
-  it('opens ports by their name, each by its own protocols', () => {
+  it('opens named ports with their own protocols', () => {
     const named = inputWith({
       firewall: { admins: ['198.51.100.0/24'], expose: [{ ports: ['ingress', 'telegraf'], to: 'anyone' }] },
     })
@@ -121,7 +121,7 @@ describe('what the spec opens besides', () => {
     ])
   })
 
-  it('opens NodePorts to whom it says, also in a range of their own', () => {
+  it('opens NodePorts to the configured source, including a custom range', () => {
     const to = (nodePorts: 'anyone' | 'nodes', options = {}) =>
       rulesOf(inputWith({ firewall: { admins: ['198.51.100.0/24'], nodePorts }, options }), 'two')
     expect([
@@ -132,7 +132,7 @@ describe('what the spec opens besides', () => {
     expect(open(to('anyone', { 'service-node-port-range': '8100-8460' }), STRANGER)).toEqual([8443])
   })
 
-  it('leaves the port of the coordinator open to nodes and admins where it runs on that host', () => {
+  it("keeps the coordinator's port open to nodes and admins on the host that runs it", () => {
     const input = inputWith()
     const { firewall: settled } = input.settled
     const id = hostIdOf('one')

@@ -35,11 +35,11 @@ const found = (of: PlanInput, actions: readonly Action[]): readonly string[] =>
   checkPlan(of, actions).map(({ level, said }) => `${level} ${render(said)}`)
 const deletion = buildRequest('delete-cluster')
 
-describe('the second reader', () => {
-  it('has nothing against one change at a time', () =>
+describe('checkInvariants', () => {
+  it('accepts one server change at a time', () =>
     expect(found(input, [start(ONE, 'server'), start(TWO, 'agent')])).toEqual([]))
 
-  it('finds two changes on the servers, also where one is in flight', () => {
+  it('rejects two server changes at once, including one in flight', () => {
     expect(found(input, [start(ONE, 'server'), start(SIX, 'server')])).toEqual([
       'fatal two servers would change at once: one and six',
     ])
@@ -56,7 +56,7 @@ describe('the second reader', () => {
     expect(found({ ...input, open: both }, [start(ONE, 'server')])).toHaveLength(1)
   })
 
-  it('lets a deletion take all servers, but not before the agents', () => {
+  it('lets a deletion uninstall all servers, but only after the agents', () => {
     const deleting = { ...input, requests: [deletion] }
     const bare = withFacts(deleting, { [TWO]: { claim: null } })
     expect(found(bare, [uninstall(ONE), uninstall(SIX)])).toEqual([])
@@ -65,7 +65,7 @@ describe('the second reader', () => {
     ])
   })
 
-  it('finds an action on a host that is away, unknown or of old facts', () => {
+  it('rejects an action on a host that is offline, unknown, cloned or has stale facts', () => {
     const away = { ...input, now: 45_001 }
     expect(found(away, [start(TWO, 'agent')])).toEqual([
       'fatal two would get k3s.start although it is silent, its last report is old, or another machine is using its key',
@@ -88,7 +88,7 @@ describe('the second reader', () => {
     ).toHaveLength(1)
   })
 
-  it('finds a default route that would be made beside another', () => {
+  it('rejects adding a default route to a host that has one', () => {
     const keep = makeAction(['route.keep', TWO], { services: '10.43.0.0/16', iface: 'eth0' }, why)
     expect(found(input, [keep])).toEqual([
       'fatal two would get a default route, although it may already have one',
@@ -96,7 +96,7 @@ describe('the second reader', () => {
     expect(found(withFacts(input, { [TWO]: { route: 'none' } }), [keep])).toEqual([])
   })
 
-  it('finds a second initialisation', () => {
+  it('rejects a second initialization of the cluster', () => {
     const reinstalled = withFacts(input, { [ONE]: { k3s: null } })
     expect(found(reinstalled, [start(ONE, 'server')])).toEqual([
       'fatal one would create cluster home a second time: six has already run in incarnation 1',
@@ -107,7 +107,7 @@ describe('the second reader', () => {
     ])
   })
 
-  it('finds a cluster that would be made while another server has promised to make it, but for a restore', () => {
+  it('rejects an initialization while another server claims to be first, except in a restore', () => {
     const promised = withFacts(input, {
       [ONE]: { k3s: null },
       [TWO]: { k3s: null },
@@ -119,7 +119,7 @@ describe('the second reader', () => {
     expect(found({ ...promised, requests: [buildRequest('restore')] }, [start(ONE, 'server')])).toEqual([])
   })
 
-  it('finds a restore that nobody asked for, and one on another host than the seed', () => {
+  it("rejects a restore that wasn't requested or isn't on the first server", () => {
     const params = {
       cluster: input.spec.cluster,
       incarnation: 2,
@@ -140,7 +140,7 @@ describe('the second reader', () => {
     ])
   })
 
-  it('finds firewall rules that would stay untried, and trials on two servers', () => {
+  it('rejects committing unprobed firewall rules, and trials on two servers at once', () => {
     const rules = 'a'.repeat(64)
     const staged = { ...NO_FIREWALL, staged: { rules, members: rules } }
     const commit = makeAction(['firewall.commit', ONE], { rules }, why)
@@ -161,7 +161,7 @@ describe('the second reader', () => {
     expect(found(input, [stage(ONE), stage(TWO)])).toEqual([])
   })
 
-  it('finds an agent that would join before the API is up', () => {
+  it('rejects an agent joining before the API is up', () => {
     expect(found(withFacts(input, {}, 'down'), [start(TWO, 'agent')])).toEqual([
       'fatal two would join before one is up',
     ])

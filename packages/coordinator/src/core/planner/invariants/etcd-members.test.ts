@@ -51,21 +51,21 @@ const promote = (from: HostId): Action => ({
 const fresh: Partial<HostFacts> = { k3s: null, etcd: 'none' }
 const joining = withFacts(input, { [THREE]: fresh })
 
-describe('the second reader of changes of members', () => {
-  it('has nothing against a join while all others vote', () =>
+describe('etcd membership invariants', () => {
+  it('accepts a join while all other members vote', () =>
     expect(found(joining, start(THREE), promote(ONE))).toEqual([]))
 
   it.each<[string, Partial<HostFacts>]>([
     ['learns', { etcd: 'learner' }],
     ['is not healthy', { etcd: 'unhealthy' }],
     ['does not answer', { etcd: 'none' }],
-  ])('finds a join while another member %s', (_what, facts) => {
+  ])('rejects a join while another member %s', (_what, facts) => {
     const two = ["fatal three would join etcd while two isn't voting"]
     expect(found(withFacts(joining, { [TWO]: facts }), start(THREE))).toEqual(two)
     expect(found(withFacts(joining, { [TWO]: facts }), promote(ONE))).toEqual(two)
   })
 
-  it('takes no old word for a vote, and none of a host that is away', () => {
+  it("doesn't count the last reported vote of an offline host", () => {
     const host = joining.view.hosts[TWO]
     const away = host === undefined ? {} : { [TWO]: { ...host, online: { value: false, seenAt: 0 } } }
     expect(
@@ -76,7 +76,7 @@ describe('the second reader of changes of members', () => {
     ).toEqual(["fatal three would join etcd while two isn't voting"])
   })
 
-  it('finds a join while the API is down, and a vote from who has none', () => {
+  it('rejects a join while the API is down, and a promotion by a non-voter', () => {
     expect(found(withFacts(joining, {}, 'down'), start(THREE))).toEqual([
       "fatal three would join etcd while the API isn't responding",
     ])
@@ -85,12 +85,12 @@ describe('the second reader of changes of members', () => {
     ])
   })
 
-  it('has nothing against a member that stopped and goes on', () => {
+  it('accepts starting a stopped member again', () => {
     const down = withFacts(input, { [TWO]: { etcd: 'none' }, [THREE]: { etcd: 'none' } }, 'down')
     expect(found(down, start(TWO))).toEqual([])
   })
 
-  it('finds a restart or an uninstall that leaves too few votes, with the arithmetic', () => {
+  it('rejects a restart or uninstall that would lose quorum, and shows the counts', () => {
     expect(found(input, start(ONE))).toEqual([])
     const one = withFacts(input, { [TWO]: { etcd: 'none' } })
     expect(found(one, start(ONE))).toEqual([
@@ -102,14 +102,14 @@ describe('the second reader of changes of members', () => {
     expect(found(one, start(TWO))).toEqual([])
   })
 
-  it('lets a deletion take all of them', () => {
+  it('lets a deletion uninstall all members', () => {
     const deletion = buildRequest('delete-cluster')
     expect(
       found({ ...input, requests: [deletion] }, uninstall(ONE), uninstall(TWO), uninstall(THREE)),
     ).toEqual([])
   })
 
-  it('lets the only member be restarted, and one of two while the other votes', () => {
+  it('allows restarting the only member, or one of two while the other votes', () => {
     const alone = withFacts(input, { [TWO]: fresh, [THREE]: fresh })
     expect(found(alone, start(ONE))).toEqual([])
     expect(found(joining, start(ONE))).toEqual([])
@@ -118,7 +118,7 @@ describe('the second reader of changes of members', () => {
     ])
   })
 
-  it('counts a join as over once its member votes, although its orders are open', () => {
+  it('treats a join as finished once the member votes, even with its orders still open', () => {
     const open = [
       { key: start(TWO).key, host: TWO, class: 'membership', change: TWO, endedAt: null },
     ] as const

@@ -31,27 +31,27 @@ const found = (input: PlanInput, ...actions: readonly Action[]): readonly string
   checkPlan(input, actions).map(({ level, said }) => `${level} ${render(said)}`)
 const UNASKED = ['fatal three would be removed from the cluster, but nobody asked for that']
 
-describe('the second reader of removals', () => {
+describe('removal invariants', () => {
   it.each([
     ['uninstall', uninstall],
     ['node.delete', erase],
     ['etcd.remove', remove('any')],
     ['etcd.remove of a learner', remove('learner')],
-  ])('finds %s of a member that stays', (_what, action) => {
+  ])("rejects %s for a member that isn't leaving", (_what, action) => {
     expect(found(whole, action)).toEqual(UNASKED)
   })
 
-  it('has nothing against them on one that leaves while the others vote', () => {
+  it('accepts removal steps for a leaving member while the others vote', () => {
     for (const action of [uninstall, erase, remove('any')])
       expect(found(leaving(whole, THREE), action)).toEqual([])
   })
 
-  it('lets a learner go that etcd lists as one', () =>
+  it('accepts removing a member that etcd lists as a learner', () =>
     expect(
       found(withFacts(whole, { [THREE]: { listed: 'learner', etcd: 'none' } }), remove('learner')),
     ).toEqual([]))
 
-  it('counts those that remain', () => {
+  it('rejects a removal that leaves too few voters', () => {
     const lost = leaving(withFacts(whole, { [TWO]: { etcd: 'none' } }), THREE)
     const said = [
       'fatal removing the etcd member of three would leave 1 of 2 members that can vote, and it takes 2',
@@ -59,7 +59,7 @@ describe('the second reader of removals', () => {
     expect([found(lost, erase), found(lost, remove('any'))]).toEqual([said, said])
   })
 
-  it('finds an uninstall of one of two members that vote, and none once it is taken out', () => {
+  it('rejects uninstalling one of two voters until its etcd member is removed', () => {
     const two = leaving(withFacts(whole, { [TWO]: { k3s: null, etcd: 'none', listed: 'none' } }), THREE)
     expect(found(two, uninstall)).toEqual([
       'fatal stopping three would leave 1 of 2 etcd voters, and it takes 2',

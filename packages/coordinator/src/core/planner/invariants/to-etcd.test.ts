@@ -45,8 +45,8 @@ const move = (host: HostId): Action =>
 const WRONG = (host: string): string =>
   `fatal k3s.to-etcd on ${host} would move data to etcd that isn't the first server's SQLite data, or is already in etcd`
 
-describe('the second reader of a move to etcd', () => {
-  it('has nothing against that of the seed, with a snapshot from before', () =>
+describe('invariants of the migration to etcd', () => {
+  it('accepts migrating the first server after a snapshot', () =>
     expect(found(asked, move(ONE))).toEqual([]))
 
   it.each<[string, PlanInput, HostId, readonly string[]]>([
@@ -70,9 +70,9 @@ describe('the second reader of a move to etcd', () => {
       ONE,
       ['fatal there is no snapshot of one from before its move to etcd'],
     ],
-  ])('finds one %s', (...[, input, host, expected]) => expect(found(input, move(host))).toEqual(expected))
+  ])('rejects a migration %s', (...[, input, host, expected]) => expect(found(input, move(host))).toEqual(expected))
 
-  it('finds another change beside it', () => {
+  it('rejects another server change during the migration', () => {
     const start = makeAction(
       ['k3s.start', TWO],
       { role: 'server', cluster, incarnation: 1, initialises: false, datastore: 'etcd' },
@@ -81,7 +81,7 @@ describe('the second reader of a move to etcd', () => {
     expect(found(asked, move(ONE), start)).toContain('fatal two servers would change at once: one and two')
   })
 
-  it('finds settings and a start by which k3s would move without a copy', () => {
+  it('rejects a config or start that would make k3s migrate without a backup', () => {
     const config = makeAction(
       ['k3s.config', ONE],
       { role: 'server', claim: { cluster, incarnation: 1, seed: ONE }, config: movedConfig(asked) },

@@ -36,7 +36,7 @@ const input = (order: Partial<OpenOrder> | null): PlanInput => {
   }
 }
 
-it('an agent is taken over once it is stored what the first server told of the tokens', () => {
+it("adopts an agent only after the first server's tokens are stored", () => {
   const before = planCluster(input({}))
   expect(before.actions).toEqual([])
   expect(before.waits.map(({ key }) => key)).toEqual([`order@k3s.adopt@${ONE}#{}`])

@@ -19,13 +19,13 @@ it.each<[string, readonly HostId[], readonly string[]]>([
   ['one of three', [TWO], []],
   ['two of three', [TWO, THREE], ['lost-quorum two,three']],
   ['all', [ONE, TWO, THREE], ['lost-quorum one,two,three']],
-])('with %s silent, the hosts without which etcd can not write are named', (_who, silent, wanted) => {
+])('with %s offline, lists the hosts that etcd needs for quorum', (_who, silent, wanted) => {
   const input = withOffline(whole, ...silent)
   expect(waits(input).filter((wait) => wait.startsWith('lost-quorum'))).toEqual(wanted)
   expect(forecast(input).findings.filter(({ level }) => level === 'fatal')).toEqual([])
 })
 
-it('is given up before the vote of whoever is there and has no quorum', () => {
+it("times out the lost-quorum wait before the wait for the remaining server's vote", () => {
   const limits = new Map(
     planCluster(withFacts(withOffline(whole, TWO, THREE), { [ONE]: { etcd: 'unhealthy' } })).waits.map(
       (wait) => [wait.key, wait.limit],

@@ -23,13 +23,13 @@ const does = (input: PlanInput): readonly string[] => {
     : [result.kind]
 }
 
-it('takes what was put on a host that leaves before anything was started', () => {
+it('uninstalls a host that leaves before k3s was started anywhere', () => {
   expect(does(withFacts(leaving, { [ONE]: { k3s: null }, [TWO]: { k3s: null } }))).toEqual([
     'k3s.uninstall two',
   ])
 })
 
-it('leaves one alone on which k3s has run, also while the cluster begins anew', () => {
+it('skips a host on which k3s has run, even in a new incarnation', () => {
   expect(does(leaving)).toEqual(['done'])
   expect(does({ ...leaving, settled: { ...leaving.settled, incarnation: 2 } })).toEqual(['done'])
 })

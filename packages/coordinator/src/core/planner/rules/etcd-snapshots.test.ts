@@ -51,8 +51,8 @@ const taken = (name: string): HostFacts['snapshots'] => ({
   [name]: { cluster: spec.cluster, incarnation: 1 },
 })
 
-describe('a snapshot of etcd that somebody asked for', () => {
-  it('is taken of a server that votes, of the leader last', () => {
+describe('a requested etcd snapshot', () => {
+  it("takes the snapshot on a voting server, preferring one that isn't the leader", () => {
     expect(told(inputOf())).toEqual([])
     expect(told(inputOf({ requests: asking() }))).toEqual(['snapshot.take two'])
     expect(told(inputOf({ requests: asking(), leader: 'two' }))).toEqual(['snapshot.take one'])
@@ -67,7 +67,7 @@ describe('a snapshot of etcd that somebody asked for', () => {
     })
   })
 
-  it('is taken of another where one has failed at it, and of no third once one has it', () => {
+  it('tries another server after a failure, and stops once any server has the snapshot', () => {
     expect(told(inputOf({ requests: asking([IDS.two]) }))).toEqual(['snapshot.take three'])
     expect(told(inputOf({ requests: asking([IDS.two, IDS.three]) }))).toEqual(['snapshot.take one'])
     expect(
@@ -87,20 +87,20 @@ describe('a snapshot of etcd that somebody asked for', () => {
     expect(told({ ...inputOf({ requests: asking(), facts: { two: { etcd: 'none' } } }), open })).toEqual([])
   })
 
-  it('waits where no member votes, which it says', () => {
+  it('waits when no etcd member is voting', () => {
     const silent = { etcd: 'unhealthy' } as const
     const input = inputOf({ requests: asking(), facts: { one: silent, two: silent, three: silent } })
     expect(takeSnapshots.decide(input)).toMatchObject({ kind: 'wait', waits: [{ key: `member@${IDS.one}` }] })
   })
 })
 
-describe('another version of k3s on etcd', () => {
+describe('the snapshot before a k3s upgrade on etcd', () => {
   const old = settled.view.hosts[IDS.one]?.own.k3s
   const k3s = old === undefined || old === null ? null : { ...old, current: false, runs: 'v1.35.1+k3s1' }
   const due = { k3s }
   const name = `before-${spec.k3s.version.replaceAll('+', '-')}-1`
 
-  it('takes one snapshot before the first server goes on; the leader goes on last', () => {
+  it('takes one snapshot before the first server restarts, and restarts the leader last', () => {
     expect(told(inputOf({ facts: { one: due, two: due, three: due } }))).toEqual(['snapshot.take one'])
     expect(
       told(inputOf({ facts: { one: due, two: due, three: due }, requests: [] })).filter((line) =>
@@ -115,7 +115,7 @@ describe('another version of k3s on etcd', () => {
     ])
   })
 
-  it('leaves it to the server that is at it, while others become ready for theirs', () => {
+  it('takes no second snapshot while one server is already taking it', () => {
     const input = inputOf({ facts: { two: due } })
     const action = planCluster(input).actions.find(({ kind }) => kind === 'snapshot.take')
     expect(action?.host).toBe(IDS.two)
@@ -123,15 +123,15 @@ describe('another version of k3s on etcd', () => {
     expect(told({ ...inputOf({ facts: { one: due, two: due, three: due } }), open })).toEqual([])
   })
 
-  it('takes it of another where that one does not vote, and goes on without where none does', () => {
+  it("uses another server if the due one isn't voting, and skips the snapshot if none is", () => {
     expect(told(inputOf({ facts: { one: { ...due, etcd: 'unhealthy' } } }))).toEqual(['snapshot.take two'])
     const down = { ...due, etcd: 'unhealthy' } as const
     expect(told(inputOf({ facts: { one: down, two: down, three: down } }))).toEqual(['k3s.start one'])
   })
 })
 
-describe('the schedule of servers on etcd', () => {
-  it('is that of the spec, later by ten minutes for each place, and by twenty seconds where it comes often', () => {
+describe('snapshot schedules of etcd servers', () => {
+  it('staggers servers by ten minutes, or by twenty seconds for frequent schedules', () => {
     const offsets = (schedule: string): unknown[] =>
       [0, 1, 2, 5, 6].map(
         (place) =>
@@ -142,7 +142,7 @@ describe('the schedule of servers on etcd', () => {
     expect(wantedSchedules(spec, 1)).toMatchObject([{ params: { datastore: 'etcd' }, jitterS: 300 }])
   })
 
-  it('is set where a server keeps that of another place', () => {
+  it("resets the schedule of a server that has another server's offset", () => {
     expect(
       told(inputOf({ facts: { three: { schedule: schedulesText(wantedSchedules(spec, 1)) } } })),
     ).toEqual(['schedule.set three'])
@@ -152,7 +152,7 @@ describe('the schedule of servers on etcd', () => {
   })
 })
 
-describe('a snapshot that is deleted', () => {
+describe('snapshot deletion', () => {
   const deletion = (host?: HostId): PlanInput['requests'] => [
     buildRequest(
       'delete-snapshot',
@@ -162,7 +162,7 @@ describe('a snapshot that is deleted', () => {
   ]
   const facts = { one: { snapshots: taken('snapshot-1') }, three: { snapshots: taken('snapshot-1') } }
 
-  it('goes from every server that has it, or from the one that is named', () => {
+  it('deletes from every server that has the snapshot, or only from the named one', () => {
     expect(told(inputOf({ facts, requests: deletion() }))).toEqual([
       'snapshot.delete one',
       'snapshot.delete three',

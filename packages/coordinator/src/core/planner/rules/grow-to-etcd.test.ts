@@ -47,8 +47,8 @@ const disruptive = (input: PlanInput): readonly string[] =>
     .actions.filter(({ class: stepClass, kind }) => stepClass !== 'prepare' || kind === 'snapshot.take')
     .map(({ kind, host }) => `${kind} ${nameOf(input, host)}`)
 
-describe('a server on SQLite whose spec asks for etcd', () => {
-  it('takes a snapshot first, then moves, while the others are prepared', () => {
+describe('migration from SQLite to etcd', () => {
+  it('takes a snapshot, then migrates, while the other servers are prepared', () => {
     expect([disruptive(asked), fatal(asked)]).toEqual([['snapshot.take one'], []])
     expect([disruptive(kept), fatal(kept)]).toEqual([['k3s.to-etcd one'], []])
     expect(planCluster(kept).actions.map(({ kind, host }) => `${kind} ${nameOf(kept, host)}`)).toContain(
@@ -56,7 +56,7 @@ describe('a server on SQLite whose spec asks for etcd', () => {
     )
   })
 
-  it('takes its own snapshot where an earlier cluster of its name left one, under another name', () => {
+  it('uses another snapshot name when an earlier cluster left one with the same name', () => {
     const left = { 'before-etcd-1': { cluster: 'home', incarnation: 1, foreign: true } } as const
     const input = withFacts(asked, { [ONE]: onSqlite({ snapshots: left }) }, 'up')
     expect([disruptive(input), fatal(input)]).toEqual([['snapshot.take one'], []])
@@ -71,7 +71,7 @@ describe('a server on SQLite whose spec asks for etcd', () => {
     expect([disruptive(taken), fatal(taken)]).toEqual([['k3s.to-etcd one'], []])
   })
 
-  it('keeps settings without cluster-init until then: a boot would move it without a copy', () => {
+  it('omits cluster-init until the migration, because a reboot would migrate without a backup', () => {
     expect(Object.keys(hostConfig(kept, ONE))).not.toContain('cluster-init')
     expect(hostConfig(kept, TWO)).toMatchObject({
       server: 'https://10.0.0.11:6443',
@@ -88,7 +88,7 @@ describe('a server on SQLite whose spec asks for etcd', () => {
     )
   })
 
-  it('goes on as it is while the move is carried out: nothing else is changed', () => {
+  it('makes no other change while the migration runs', () => {
     const [move] = planCluster(kept).actions.filter(({ kind }) => kind === 'k3s.to-etcd')
     const open =
       move === undefined
@@ -99,7 +99,7 @@ describe('a server on SQLite whose spec asks for etcd', () => {
     expect(disruptive({ ...kept, open })).toEqual([])
   })
 
-  it('is restarted with what changed beside it first, on SQLite', () => {
+  it('applies a pending restart on SQLite first', () => {
     const changed = withFacts(kept, { [ONE]: { k3s: { ...k3s, current: false } } })
     const starts = planCluster(changed).actions.filter(({ kind }) => kind === 'k3s.start')
     expect(starts.map(({ params }) => params)).toEqual([
@@ -111,16 +111,16 @@ describe('a server on SQLite whose spec asks for etcd', () => {
   it.each<[string, PlanInput, string]>([
     ['its API is down', withFacts(kept, {}, 'down'), 'api one'],
     ['its Node is not Ready', withFacts(kept, { [ONE]: { node: 'notReady' } }), 'node one'],
-  ])('waits while %s', (_what, input, expected) => {
+  ])('delays the migration while %s', (_what, input, expected) => {
     expect(disruptive(input)).toEqual([])
     expect(waits(input)).toContain(expected)
   })
 
-  it('is a server of which nothing may be lost', () => {
+  it('tolerates no server failure before the migration', () => {
     expect(toleranceOf(kept)).toEqual({ members: 1, voters: 1, tolerates: 0 })
   })
 
-  it('is left alone once its data are in etcd', () => {
+  it("doesn't migrate again once the data is in etcd", () => {
     const moved = withFacts(kept, {
       [ONE]: {
         k3s: { ...k3s, datastore: 'etcd' },

@@ -41,8 +41,8 @@ const first = withFacts(settled, {
   [THREE]: prepared(THREE),
 })
 
-describe('servers that join', () => {
-  it('start and are promoted as one change, the first of them while the Node of the seed is not Ready', () => {
+describe('joining servers', () => {
+  it("starts and promotes a server as one change, even before the first server's Node is Ready", () => {
     expect(does(first)).toEqual(['k3s.start two', 'etcd.promote one for two'])
     expect(waits(first)).toEqual(['node one'])
     expect(planCluster(first).actions.map(({ class: stepClass, change }) => [stepClass, change])).toEqual([
@@ -51,7 +51,7 @@ describe('servers that join', () => {
     ])
   })
 
-  it('wait for a server that is away, also where other settings wait for it', () => {
+  it('delays a join while another server is offline, even one with a pending config change', () => {
     const away = withOffline(
       withFacts(first, {
         [TWO]: { ...settledFacts(settled, TWO), config: null, k3s: CHANGED, etcd: 'none' },
@@ -62,7 +62,7 @@ describe('servers that join', () => {
     expect(fatal(away)).toEqual([])
   })
 
-  it('wait for the vote of whoever came before, not for its Node', () => {
+  it("waits for the previous joiner's vote, not for its Node", () => {
     const learning = withFacts(first, { [TWO]: { ...starting(TWO), etcd: 'learner' } })
     expect([does(learning), waits(learning)]).toEqual([
       ['etcd.promote one for two'],
@@ -75,7 +75,7 @@ describe('servers that join', () => {
     ])
   })
 
-  it('are waited for after a boot until k3s is up, although etcd votes and Kubernetes still takes the Node for Ready', () => {
+  it('waits for k3s after a reboot, even though etcd votes and the Node still shows Ready', () => {
     const up = settled.view.hosts[THREE]?.own.k3s ?? null
     const booted = withFacts(settled, {
       [THREE]: { k3s: up === null ? null : { ...up, state: 'starting' }, etcd: 'voter', node: 'ready' },
@@ -84,7 +84,7 @@ describe('servers that join', () => {
     expect([does(booted), waits(booted)]).toEqual([[], ['node three']])
   })
 
-  it('go on by the word of another member while the etcd of the one before says nothing yet, and by no older or other word', () => {
+  it("accepts another member's report of a first vote only while the joiner's own etcd reports nothing", () => {
     const silent = { ...starting(TWO), etcd: 'none', listed: 'voter' } as const
     const begun = withFacts(first, { [TWO]: silent })
     expect([does(begun), fatal(begun)]).toEqual([['k3s.start three', 'etcd.promote one for three'], []])
@@ -104,7 +104,7 @@ describe('servers that join', () => {
     ).toEqual([])
   })
 
-  it('go on although the start of the one before is still carried out, as soon as that votes', () => {
+  it('joins the next server once the previous one votes, even if its start order is still open', () => {
     const [start, promote] = planCluster(first).actions
     const open = [start, promote].flatMap((action): OpenOrder[] =>
       action === undefined
@@ -116,7 +116,7 @@ describe('servers that join', () => {
     expect([does(next), fatal(next)]).toEqual([['k3s.start three', 'etcd.promote one for three'], []])
   })
 
-  it('are started again while their promotion is still open', () => {
+  it('resends the start while the promotion is still open', () => {
     const promote = planCluster(first).actions.find(({ kind }) => kind === 'etcd.promote')
     const open =
       promote === undefined
@@ -142,18 +142,18 @@ describe('servers that join', () => {
       withFacts(first, { [TWO]: { ...prepared(TWO), binary: null } }),
       ['prepared two', 'node one'],
     ],
-  ])('do not start while %s', (_what, input, expected) => {
+  ])('joins no server while %s', (_what, input, expected) => {
     expect(does(input).filter((line) => line.startsWith('k3s.start') || line.startsWith('etcd'))).toEqual([])
     expect(waits(input)).toEqual(expected)
   })
 
-  it('are promoted by another voter where the seed does not vote, once all others do', () => {
+  it('promotes a learner only while all other members vote', () => {
     const three = withFacts(settled, { [THREE]: { ...starting(THREE), etcd: 'learner' } })
     expect(does(three)).toEqual(['etcd.promote one for three'])
     expect(does(withFacts(three, { [ONE]: { etcd: 'unhealthy' } }))).toEqual([])
   })
 
-  it('goes on as the member that it is where it has stopped', () => {
+  it('restarts a stopped server as an existing member', () => {
     const down = withFacts(settled, {
       [TWO]: { k3s: { ...stopped, state: 'failed', wasActive: true, current: true }, etcd: 'none' },
     })
@@ -163,7 +163,7 @@ describe('servers that join', () => {
     ])
   })
 
-  it('are done when all vote and every Node is Ready', () =>
+  it('plans nothing when all servers vote and every Node is Ready', () =>
     expect(planCluster(settled)).toEqual({ actions: [], waits: [], findings: [] }))
 })
 
@@ -173,7 +173,7 @@ describe('restarts on etcd', () => {
     etcd: settledFacts(settled, id).etcd,
   })
 
-  it('go one by one while all others vote', () => {
+  it('restarts servers one at a time, only while all others vote', () => {
     const changed = withFacts(settled, { [ONE]: older(ONE), [TWO]: older(TWO), [THREE]: older(THREE) })
     expect(does(changed)).toEqual(['k3s.start one'])
     const away = withFacts(changed, {
@@ -185,7 +185,7 @@ describe('restarts on etcd', () => {
     )
   })
 
-  it('begin with who has no vote to lose', () => {
+  it("restarts a server that isn't voting first", () => {
     const broken = withFacts(
       settled,
       { [ONE]: older(ONE), [TWO]: { k3s: { ...stopped, state: 'failed', wasActive: true }, etcd: 'none' } },
@@ -211,13 +211,13 @@ describe('the firewall of servers on etcd', () => {
   }
   const facts = (id: HostId): Partial<HostFacts> => ({ ...settledFacts(guarded, id), firewall: active(id) })
 
-  it('lets servers alone reach the ports of its members, and a witness has to', () => {
+  it('opens the etcd ports to servers only, and requires probing them', () => {
     const wanted = desiredFirewall(guarded, ONE)
     expect(wanted?.ruleset.admit).toContainEqual({ from: 'servers', proto: 'tcp', ports: ['2379-2380'] })
     expect(wanted?.keep).toEqual([22, 2379, 2380, 6443, 10_250])
   })
 
-  it('has to know a server before that joins, on each member', () => {
+  it("adds a new server to every member's firewall before it joins", () => {
     const joining = withFacts(
       guarded,
       {
@@ -238,10 +238,10 @@ describe('the firewall of servers on etcd', () => {
   })
 })
 
-describe('what may be lost', () => {
+describe('fault tolerance', () => {
   const lost = (input: PlanInput): readonly number[] => Object.values(toleranceOf(input))
 
-  it('is what votes beyond the quorum of all members, also of those that are down', () => {
+  it('counts the voters beyond the quorum of all members, including those that are down', () => {
     expect(lost(settled)).toEqual([3, 3, 1])
     expect(lost(first)).toEqual([1, 1, 0])
     expect(lost(withFacts(first, { [TWO]: { ...settledFacts(settled, TWO) } }))).toEqual([2, 2, 0])

@@ -27,8 +27,8 @@ const stopped: Partial<HostFacts> = {
 const kinds = (of: PlanInput, facts: Partial<HostFacts>): readonly string[] =>
   planCluster(withFacts(of, { [ONE]: facts })).actions.map(({ kind }) => kind)
 
-describe('a default route', () => {
-  it('is made where there is none, after the binary and before k3s', () => {
+describe('ensureDefaultRoute', () => {
+  it('adds a missing default route after the binary install and before k3s starts', () => {
     expect(kinds(input, {})).toEqual(['binary.install'])
     expect(kinds(input, { binary: stopped.binary ?? null })).toEqual(['k3s.config', 'route.keep'])
     const lacking = withFacts(input, { [ONE]: { ...stopped, route: 'none' } })
@@ -40,11 +40,11 @@ describe('a default route', () => {
     expect(plan.findings).toEqual([])
   })
 
-  it.each(['ours', 'real'] as const)('that is %s is enough', (route) =>
+  it.each(['ours', 'real'] as const)('accepts an existing default route (%s)', (route) =>
     expect(kinds(input, { ...stopped, route })).toEqual(['k3s.start']),
   )
 
-  it('is no matter of a cluster of IPv6', () => {
+  it('adds no route for an IPv6 cluster', () => {
     const six = {
       ...input,
       spec: { ...input.spec, network: { ...input.spec.network, pods: 'fd02::/48', services: 'fd03::/112' } },
@@ -52,7 +52,7 @@ describe('a default route', () => {
     expect(kinds(six, { ...stopped, route: 'none' })).not.toContain('route.keep')
   })
 
-  it('is not what k3s takes its addresses from: all three are named', () => {
+  it("sets k3s's addresses and interface explicitly, so they don't depend on the route", () => {
     expect(hostConfig(input, ONE)).toMatchObject({
       'node-ip': '10.0.0.11',
       'flannel-iface': 'lan0',
@@ -60,7 +60,7 @@ describe('a default route', () => {
     })
   })
 
-  it('that was made gives no node its address', () => {
+  it("never uses the address of Drover's own route as a node address", () => {
     const made = { iface: 'drover-route', ip: '203.0.113.254', prefix: 31, dynamic: false }
     const host = buildHost({ name: 'one', measured: { defaultInterface: 'drover-route', addresses: [made] } })
     for (const network of [undefined, 'drover-route', '203.0.113.0/24'])

@@ -27,10 +27,10 @@ const untold = (input: PlanInput): PlanInput => {
 const labels = (input: PlanInput): readonly unknown[] =>
   planCluster(input).actions.flatMap(({ kind, params }) => (kind === 'node.label' ? [params] : []))
 
-describe('labels of Nodes', () => {
-  it('that are as the spec says are left alone', () => expect(does(whole)).toEqual([]))
+describe('labelNodes', () => {
+  it('does nothing when the labels match the spec', () => expect(does(whole)).toEqual([]))
 
-  it('are given by the first server where they are missing, also while the host is away', () => {
+  it('has the first server add missing labels, even while the host is offline', () => {
     const host = having(W1, { given: [] })
     const away = { ...host.view.hosts[W1], online: { value: false, seenAt: 0 } }
     const view = { ...host.view, hosts: { ...host.view.hosts, [W1]: away } } as PlanInput['view']
@@ -39,21 +39,21 @@ describe('labels of Nodes', () => {
     expect(does(host)).toEqual(['node.label one'])
   })
 
-  it('that an earlier Drover gave without a note are found in the settings of the host', () => {
+  it("finds untracked labels from an older Drover in the host's config, and removes them", () => {
     const before = having(W1, { given: [] })
     expect(labels({ ...before, spec: labelled() })).toContainEqual(
       expect.objectContaining({ member: W1, given: [], gone: ['tier=web'] }),
     )
   })
 
-  it('wait for the API, and for the Node of a host whose k3s has just come up', () => {
+  it('waits for the API, and for the Node of a host whose k3s just started', () => {
     const down = withFacts(having(W1, { given: [] }), {}, 'down')
     expect([labels(down), waits(down)]).toEqual([[], expect.arrayContaining(['api one'])])
     expect([labels(untold(whole)), waits(untold(whole))]).toEqual([[], ['registered w1']])
     expect(waits(untold({ ...whole, spec: labelled() }))).not.toContain('registered w1')
   })
 
-  it('stay as they are while no Drover agent of a server can change them, or there are too many', () => {
+  it("changes no labels if no server's Drover agent supports it, or there are too many", () => {
     expect(labels(withCapability(having(W1, { given: [] }), ONE, 1))).toEqual([])
     const many = Object.fromEntries(Array.from({ length: 65 }, (_, at) => [`l${String(at)}`, '']))
     expect(labels({ ...whole, spec: labelled(many) })).toEqual([])

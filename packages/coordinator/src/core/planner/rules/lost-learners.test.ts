@@ -58,37 +58,37 @@ const open: readonly OpenOrder[] = [
   { key: `k3s.start@${TWO}#{}`, host: TWO, class: 'membership', change: TWO, endedAt: null },
 ]
 
-describe('a learner whose host is away', () => {
-  it('stays for a minute, then it is taken out, although its start has not ended', () => {
+describe('an etcd learner whose host is offline', () => {
+  it('removes the learner after a minute, even though its start order is open', () => {
     expect(does({ ...awaySince(joining, TWO, NOW - 59_000), open })).toEqual(['etcd.promote one for two'])
     const input = { ...awaySince(joining, TWO, NOW - 60_000), open }
     expect([does(input), fatal(input)]).toEqual([['etcd.remove one for two'], []])
   })
 
-  it('holds nobody up once it is out: the next one joins', () => {
+  it('joins the next server once the learner is removed', () => {
     const input = { ...awaySince(withFacts(joining, { [TWO]: { listed: 'none' } }), TWO, NOW - 70_000), open }
     expect([does(input), fatal(input)]).toEqual([['k3s.start three', 'etcd.promote one for three'], []])
   })
 
-  it('joins anew when it is back and nobody is starting it there', () => {
+  it('rejoins the host when it is back and has no open start order', () => {
     const back = withFacts(joining, { [TWO]: { listed: 'none', etcd: 'none' } })
     expect(does({ ...back, open })).toEqual([])
     expect(does(back)).toEqual(['k3s.start two', 'etcd.promote one for two'])
   })
 
-  it('is not taken out while it is there, nor is a voter', () => {
+  it("doesn't remove an online learner or an offline voter", () => {
     expect(does({ ...joining, open })).toEqual(['etcd.promote one for two'])
     expect(does(awaySince(withFacts(whole, {}), TWO, 0))).toEqual([])
   })
 
-  it('of which nothing is left on its host is taken out at once', () =>
+  it('removes the learner immediately if its host no longer has k3s', () =>
     expect(does(withFacts(joining, { [TWO]: { k3s: null, etcd: 'none', config: null } }))).toContain(
       'etcd.remove one for two',
     ))
 })
 
-describe('a learner that was stopped before its host went away', () => {
-  it('is taken out before the next one joins', () => {
+describe('an etcd learner that stopped before its host went offline', () => {
+  it('removes the learner before the next server joins', () => {
     const stoppedLearner = withFacts(whole, {
       [TWO]: { ...prepared(TWO), listed: 'learner' },
       [THREE]: prepared(THREE),
@@ -106,7 +106,7 @@ describe('the removal of a stuck learner', () => {
   const predicted = forecast(built.input, built)
   const run = startRun('run-1', 'fc')
 
-  it('was approved along with the joins, as often as a retry', () => {
+  it('allows the removal under the approval of the joins, up to the retry limit', () => {
     expect(predicted.ifItFails).toEqual({ retries: 3, removesLearner: true })
     expect(allowed(removal, { run, forecast: predicted, tolerates: 0, tried: {} })).toBe('compensation')
     expect(
@@ -119,7 +119,7 @@ describe('the removal of a stuck learner', () => {
     ).toBe('ask')
   })
 
-  it('is asked for where the approval says nothing of it, or the member votes', () => {
+  it("asks the operator if the plan doesn't cover the removal, or the member is a voter", () => {
     expect(
       allowed(removal, {
         run,
@@ -132,5 +132,5 @@ describe('the removal of a stuck learner', () => {
     expect(allowed(any, { run, forecast: predicted, tolerates: 0, tried: {} })).toBe('ask')
   })
 
-  it('is on a server that votes', () => expect(removal.host).toBe(ONE))
+  it('runs the removal on a voting server', () => expect(removal.host).toBe(ONE))
 })

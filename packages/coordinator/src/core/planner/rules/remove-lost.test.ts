@@ -61,8 +61,8 @@ const fatalIn = (
   findings: readonly { level: string; said: Parameters<typeof render>[0] }[],
 ): readonly string[] => findings.filter(({ level }) => level === 'fatal').map(({ said }) => render(said))
 
-describe('a server that is gone for good', () => {
-  it('is taken out after a snapshot, and only then a free host joins in its place', () => {
+describe('a permanently lost server', () => {
+  it('takes a snapshot, removes the lost server, and only then joins a spare host', () => {
     const { input, findings, runnersUp } = after([THREE])
     expect(fatalIn([...findings, ...forecast(input).findings])).toEqual([])
     expect(input.settled.roles[SPARE]).toBe('server')
@@ -76,19 +76,19 @@ describe('a server that is gone for good', () => {
     expect(lines.some((line) => line.includes('uninstall'))).toBe(false)
   })
 
-  it('may be the first one: another that votes takes its place', () => {
+  it('makes another voter the first server when the first server is lost', () => {
     const { input, findings } = after([ONE])
     expect(fatalIn([...findings, ...forecast(input).findings])).toEqual([])
     expect(nameOf(input, input.settled.seed)).toBe('three')
     expect(linesOf(input)).toContain('node.delete three for one')
   })
 
-  it('stays where the spec still names it, and the next step is said', () => {
+  it('reports a fatal finding when the spec still names the lost server', () => {
     const { findings } = after([THREE], { spec: whole.spec })
     expect(fatalIn(findings)).toEqual(['the spec still names three, which is gone for good'])
   })
 
-  it('is not taken out without another host that fits, nor where the others have no quorum', () => {
+  it('refuses the replacement without a suitable spare host or without quorum', () => {
     expect(fatalIn(after([THREE], { spare: false }).findings)).toHaveLength(1)
     expect(fatalIn(after([TWO, THREE]).findings)).toContain(
       'only 1 of the 3 servers of home can vote, and it takes 2 to remove one',
@@ -96,15 +96,15 @@ describe('a server that is gone for good', () => {
   })
 })
 
-describe('an agent that is gone for good', () => {
-  it('loses its Node, and nothing else is done', () => {
+describe('a permanently lost agent', () => {
+  it("deletes the lost agent's Node and does nothing else", () => {
     const { input, findings } = after([WORKER], { spec: { ...whole.spec, agents: {} } })
     expect(fatalIn(findings)).toEqual([])
     expect(linesOf(input)).toEqual(['node.delete one for worker'])
   })
 })
 
-describe('one that comes back after it was taken out', () => {
+describe('a lost host that comes back after it was removed', () => {
   const { input } = after([WORKER], { spec: { ...whole.spec, agents: {} } })
   const { [WORKER]: _role, ...roles } = input.settled.roles
   const { leaving: _leaving, ...rest } = input.settled
@@ -121,9 +121,9 @@ describe('one that comes back after it was taken out', () => {
   const sent = (at: PlanInput): readonly string[] =>
     decideRound(at, null, null).send.map(({ kind, host: id }) => `${kind} ${nameOf(at, id)}`)
 
-  it('is left alone while it is away', () => expect(sent(isOnline(false))).toEqual([]))
+  it('sends nothing while the host is offline', () => expect(sent(isOnline(false))).toEqual([]))
 
-  it('keeps everything where another cluster has it by then', () => {
+  it('leaves the host untouched if it now belongs to another cluster', () => {
     const back = isOnline(true)
     const worker = back.view.hosts[WORKER]
     if (worker === undefined) throw new Error('no worker')
@@ -134,7 +134,7 @@ describe('one that comes back after it was taken out', () => {
     )
   })
 
-  it('is left alone where nobody was asked and it may have volumes, until the cluster is deleted', () => {
+  it('spares an automatically replaced host that may have volumes, until the cluster is deleted', () => {
     const back = isOnline(true)
     const lost = { [WORKER]: { role: 'agent', at: AT, unasked: true } } as const
     const spared: PlanInput = { ...back, settled: { ...back.settled, lost } }
@@ -144,7 +144,7 @@ describe('one that comes back after it was taken out', () => {
     expect(linesOf({ ...spared, requests: [request] })).toContain('k3s.uninstall worker')
   })
 
-  it('gives back what it has of the cluster, without a run, and is free then', () => {
+  it('uninstalls the host without a run, then forgets it', () => {
     const back = isOnline(true)
     expect(sent(back)).toEqual(['k3s.uninstall worker'])
     const bare = withFacts(back, { [WORKER]: { ...BARE_FACTS, node: 'absent' } as Partial<HostFacts> })

@@ -49,7 +49,7 @@ const waits = (input: PlanInput): readonly string[] =>
   )
 const bare: Partial<HostFacts> = { ...BARE_FACTS, node: 'notReady' }
 
-describe('a server that leaves', () => {
+describe('removing a server', () => {
   const steps: readonly (readonly [what: string, facts: Partial<HostFacts>, does: readonly string[]])[] = [
     ['is drained', {}, ['node.drain one for three']],
     ['is no member any more', { node: 'cordoned' }, ['etcd.remove one for three']],
@@ -63,12 +63,12 @@ describe('a server that leaves', () => {
     ],
     ['has left', { ...bare, node: 'absent', listed: 'none' }, []],
   ]
-  it.each(steps)('%s', (_what, facts, wanted) => {
+  it.each(steps)('plans the next step for a leaving server that %s', (_what, facts, wanted) => {
     const input = withFacts(leaving(THREE), { [THREE]: facts })
     expect([lasting(input), fatal(input)]).toEqual([wanted, []])
   })
 
-  it('keeps its k3s until the drain has ended, although its Node is cordoned from the first moment on', () => {
+  it('keeps k3s until the drain ends, even though the Node is cordoned from the start', () => {
     for (const id of [THREE, W1]) {
       const [drain] = planCluster(leaving(id)).actions.filter(({ kind }) => kind === 'node.drain')
       const cordoned = withFacts(leaving(id), { [id]: { node: 'cordoned' } })
@@ -83,7 +83,7 @@ describe('a server that leaves', () => {
     }
   })
 
-  it('is the only one: the next goes when it is out', () => {
+  it('removes one server at a time', () => {
     const both = withFacts(leaving(THREE, FOUR), { [FOUR]: { ...bare, listed: 'voter' } })
     expect(lasting(both)).toEqual(['node.delete one for four'])
     expect(lasting(withFacts(both, { [FOUR]: { node: 'absent', listed: 'none' } }))).toEqual([
@@ -91,7 +91,7 @@ describe('a server that leaves', () => {
     ])
   })
 
-  it('waits while another does not vote, with the arithmetic', () => {
+  it("waits while another server isn't voting, and shows the counts", () => {
     const input = withFacts(leaving(THREE), { [TWO]: { etcd: 'unhealthy' } })
     expect(lasting(input)).toEqual([])
     expect(waits(input)).toContain(
@@ -99,7 +99,7 @@ describe('a server that leaves', () => {
     )
   })
 
-  it('is waited for while it is away, and a person is told what to do', () => {
+  it('waits for an offline server, and tells the operator what to do', () => {
     const input = withOffline(leaving(THREE), THREE)
     expect([lasting(input), waits(input)]).toEqual([
       [],
@@ -109,7 +109,7 @@ describe('a server that leaves', () => {
     ])
   })
 
-  it('loses its k3s first only where one more host can be lost meanwhile', () => {
+  it('uninstalls k3s first only if the cluster can still lose another server', () => {
     const five = ['one', 'two', 'three', 'four', 'five']
     const many = five.map((name, at) => buildHost({ name, ip: `10.0.0.${String(11 + at)}` }))
     const all = settledInput(buildInput({ hosts: many, spec: buildSpec({ servers: { names: five } }) }).input)
@@ -119,7 +119,7 @@ describe('a server that leaves', () => {
     ])
   })
 
-  it('is taken out first where there are two', () => {
+  it('removes the etcd member first when there are two servers', () => {
     const out = { ...bare, node: 'absent', listed: 'none' } as const
     const two = withFacts(leaving(TWO, THREE, FOUR), {
       [THREE]: out,
@@ -133,7 +133,7 @@ describe('a server that leaves', () => {
     ]).toEqual([['k3s.uninstall two'], []])
   })
 
-  it('is never started, nor given settings, nor counted as late', () => {
+  it('never starts, configures or waits for a leaving server', () => {
     const input = withFacts(leaving(THREE), {
       [THREE]: {
         k3s: { role: 'server', state: 'stopped', wasActive: true, current: false, incarnation: 1 },
@@ -146,7 +146,7 @@ describe('a server that leaves', () => {
   })
 })
 
-describe('while the API is down', () => {
+describe('removal while the API is down', () => {
   const unseenHost = ({ heard: { node: _node, ...heard }, ...host }: HostView): HostView => ({
     ...host,
     heard,
@@ -165,7 +165,7 @@ describe('while the API is down', () => {
     ['an agent', W1, []],
     ['a server', THREE, ['etcd.remove', 'schedule.set']],
   ])(
-    "%s that leaves is waited for with the API, then drained: nobody's k3s goes before that",
+    'waits for the API and drains %s before uninstalling k3s',
     (_who, id, more) => {
       expect(lasting(unseen(leaving(id)))).toEqual([])
       expect(forecast(unseen(leaving(id))).findings).toEqual([])
@@ -176,21 +176,21 @@ describe('while the API is down', () => {
   )
 })
 
-describe('agents that leave', () => {
-  it('go one after the other where there are few, beside a server', () => {
+describe('removing agents', () => {
+  it('removes agents one at a time in a small cluster, in parallel with a server', () => {
     expect(lasting(leaving(W1, W2, THREE))).toEqual(['node.drain one for w1', 'node.drain one for three'])
     expect(lasting(withFacts(leaving(W1, W2), { [W2]: bare }))).toEqual(['node.delete one for w2'])
   })
 
-  it('do not wait for one that is away', () =>
+  it("doesn't let an offline agent delay the others", () =>
     expect(lasting(withOffline(leaving(W1, W2), W1))).toEqual(['node.drain one for w2']))
 })
 
-describe('a host that has left', () => {
+describe('a removed host', () => {
   const out = { ...bare, node: 'absent', listed: 'none' } as const
   const input = withFacts(leaving(THREE), { [THREE]: out })
 
-  it('is no member any more', () => {
+  it('drops the host from the resolved config', () => {
     const settled = settledWithoutRemoved(input)
     expect([settled.roles[THREE], settled.node[THREE], settled.leaving]).toEqual([
       undefined,
@@ -204,12 +204,12 @@ describe('a host that has left', () => {
     ['its Node is there', { node: 'notReady' }],
     ['its member is listed', { listed: 'learner' }],
     ['a binary is left', { binary: { version: 'v1', sha256: '' } }],
-  ])('is one while %s', (_what, facts) => {
+  ])('keeps the host as a member while %s', (_what, facts) => {
     const still = withFacts(input, { [THREE]: facts })
     expect(settledWithoutRemoved(still)).toBe(still.settled)
   })
 
-  it('is let in by no firewall', () => {
+  it("drops the host's address from the firewalls", () => {
     const spec = {
       ...whole.spec,
       firewall: { admins: ['10.9.0.0/24'], ssh: [22], window: 60, nodePorts: 'none', expose: [] },

@@ -73,13 +73,13 @@ const order = (input: PlanInput): readonly string[] =>
     lines.flatMap(({ action: { kind, host } }) => (kind === 'k3s.start' ? [nameOf(input, host)] : [])),
   )
 
-describe('another version of k3s', () => {
-  it('comes to the server that leads the others last, and to agents after all servers', () => {
+describe('k3s upgrade', () => {
+  it('upgrades the etcd leader last among the servers, and agents after all servers', () => {
     expect(order(ledBy(upgrading({}), 'one')).slice(0, 4)).toEqual(['two', 'three', 'one', 'w10'])
     expect(order(upgrading({})).slice(0, 3)).toEqual(['one', 'two', 'three'])
   })
 
-  it('goes on only once the host before is up with it, and the API answers', () => {
+  it('continues only when the previous host is up on the new version and the API responds', () => {
     const input = upgrading({}, ['one'])
     expect(does(input)).toEqual(['k3s.start two'])
     const before = withFacts(input, { [hostIdOf('one')]: { kubelet: OLD } })
@@ -91,7 +91,7 @@ describe('another version of k3s', () => {
   })
 
   it.each([[['shop/web-1 (CrashLoopBackOff)']], [null]])(
-    'goes on only while the pods of all hosts before are as they were: %j',
+    'continues only when the pods on upgraded hosts have recovered: %j',
     (latePods) => {
       const late = { [hostIdOf('one')]: { latePods } }
       const input = withFacts(upgrading({}, ['one', 'two']), late)
@@ -102,7 +102,7 @@ describe('another version of k3s', () => {
     },
   )
 
-  it('waits for servers that do not vote, but not for those whose etcd is only full', () => {
+  it('waits for non-voting servers, but not for servers whose etcd is only full', () => {
     const beside = (etcd: 'full' | 'unhealthy'): PlanInput =>
       withFacts(upgrading({}), Object.fromEntries(SERVERS.map((name) => [hostIdOf(name), { etcd }])))
     expect(does(beside('full'))).toEqual(['k3s.start one'])
@@ -112,7 +112,7 @@ describe('another version of k3s', () => {
     expect([does(one), waits(one)]).toEqual([[], ['member two', 'quorum one']])
   })
 
-  it('is there only once the last Node shows it', () => {
+  it('finishes only when the last Node reports the new version', () => {
     const all = upgrading({}, [...SERVERS, ...AGENTS])
     expect([does(all), waits(all)]).toEqual([[], []])
     expect(waits(withFacts(all, { [hostIdOf('w10')]: { kubelet: OLD } }))).toEqual(['upgraded w10'])
@@ -121,7 +121,7 @@ describe('another version of k3s', () => {
   it.each([
     ['server', 'two', ['one']],
     ['agent', 'three', ['one', 'two']],
-  ] as const)('comes to no %s while %s is still at it, although that votes again', (_next, name, before) => {
+  ] as const)('upgrades no other %s while %s is still starting, even if it votes again', (_next, name, before) => {
     const begun = starting(upgrading({}, before), name)
     const own = { ...k3sOf(begun, name, { state: 'starting', runs: NEW, current: true }), kubelet: NEW }
     const input = withFacts(begun, { [hostIdOf(name)]: own })
@@ -130,7 +130,7 @@ describe('another version of k3s', () => {
   })
 })
 
-describe('new certificates', () => {
+describe('certificate rotation', () => {
   const renewing = (renewed: readonly string[]): PlanInput => {
     const input = clusterOf({})
     const hosts = [...SERVERS, ...AGENTS].map((host): [HostId, Partial<HostFacts>] => [
@@ -144,7 +144,7 @@ describe('new certificates', () => {
     return withFacts(rotated, { ...facts, [one]: { ...facts[one], snapshots } })
   }
 
-  it('come to no second server while the first one restarts, also while that still votes as before', () => {
+  it('restarts no second server while the first is restarting, even if it still votes', () => {
     const before = renewing([])
     expect(does(before)).toEqual(['k3s.start one'])
     expect(does(starting(before, 'one'))).toEqual([])
@@ -155,14 +155,14 @@ describe('new certificates', () => {
     )
   })
 
-  it('come to agents after all servers, also where the k3s of one comes up by itself meanwhile', () => {
+  it("restarts agents after all servers, even when a server's k3s is starting on its own", () => {
     const input = renewing(['one', 'two'])
     const crashed = k3sOf(input, 'three', { state: 'starting' })
     expect(does(withFacts(input, { [hostIdOf('three')]: crashed }))).toEqual([])
     expect(does(renewing(SERVERS))).toEqual(['k3s.start w10', 'k3s.start w11'])
   })
 
-  it('are still to come to an agent that was starting when it fell silent', () => {
+  it('keeps the restart pending for an agent that went offline while starting', () => {
     const id = hostIdOf('w10')
     const others = renewing([...SERVERS, ...AGENTS.slice(1)])
     const { view, now } = withFacts(others, { [id]: k3sOf(others, 'w10', { state: 'starting' }) })
@@ -174,12 +174,12 @@ describe('new certificates', () => {
   })
 })
 
-describe('agents', () => {
-  it('restart a tenth at a time where the spec says nothing', () => {
+describe('agent batches', () => {
+  it('restarts a tenth of the agents at a time by default', () => {
     expect(does(upgrading({}, SERVERS))).toEqual(['k3s.start w10', 'k3s.start w11'])
   })
 
-  it('else one goes alone, then as many as the spec says, those under way among them', () => {
+  it('with a batch size, restarts one agent first, then batches that include those in flight', () => {
     const upgrade = { batch: 3 }
     const first = upgrading({ upgrade }, SERVERS)
     expect(does(first)).toEqual(['k3s.start w10'])
@@ -194,11 +194,11 @@ describe('agents', () => {
   })
 })
 
-describe('a window', () => {
+describe('maintenance window', () => {
   const upgrade = { window: 'Sat 02:00-05:00' }
   const early = upgrading({ upgrade })
 
-  it('holds back restarts and the snapshot before them, and says when it opens', () => {
+  it('delays restarts and the preceding snapshot, and shows when the window opens', () => {
     const bare = withFacts(early, { [hostIdOf('one')]: { snapshots: {} } })
     expect(does(bare)).toEqual([])
     expect(planCluster(bare).waits).toMatchObject([
@@ -208,12 +208,12 @@ describe('a window', () => {
     expect([does(open), waits(open)]).toEqual([['k3s.start one'], []])
   })
 
-  it('is open in the forecast from where it is waited for', () => {
+  it('predicts the steps that follow the wait for the window', () => {
     expect(order(early)).toHaveLength(15)
     expect(forecast(early).findings.map(({ said }) => said.code)).toEqual(['finding.way-back'])
   })
 
-  it('holds back neither what is down nor changed settings', () => {
+  it("doesn't delay starting a failed k3s or applying changed settings", () => {
     const down = withFacts(early, { [hostIdOf('two')]: k3sOf(early, 'two', { state: 'failed' }) })
     expect(does(down)).toEqual(['k3s.start two'])
     const same = upgrading({ upgrade }, [...SERVERS, ...AGENTS])
@@ -222,7 +222,7 @@ describe('a window', () => {
   })
 })
 
-describe('drained hosts', () => {
+describe('draining during an upgrade', () => {
   const upgrade = { drain: true }
   const servers = ['one']
   const input = upgrading({ upgrade, servers })
@@ -231,7 +231,7 @@ describe('drained hosts', () => {
     drained: by === 'drover',
   })
 
-  it('are emptied first, restarted, and opened again before the next one', () => {
+  it('drains, restarts and uncordons each host before the next', () => {
     const steps = forecast(input).phases.flatMap(({ lines }) =>
       lines.map(({ action: { kind, host, change } }) => `${kind} ${nameOf(input, change ?? host)}`),
     )
@@ -246,20 +246,20 @@ describe('drained hosts', () => {
     expect(forecast(input).findings.filter(({ level }) => level !== 'note')).toEqual([])
   })
 
-  it('are those that somebody else has not cordoned, while another one takes their pods', () => {
+  it('skips the drain if a user cordoned the host or no other host can take its pods', () => {
     expect(does(input)).toEqual(['node.drain one'])
     expect(does(withFacts(input, { [hostIdOf('one')]: cordoned('person') }))).toEqual(['k3s.start one'])
     const alone = Object.fromEntries(AGENTS.map((name) => [hostIdOf(name), cordoned('person')]))
     expect(does(withFacts(input, alone))).toEqual(['k3s.start one'])
   })
 
-  it('are restarted although the window has closed meanwhile', () => {
+  it('restarts a drained host even after the window has closed', () => {
     const late = upgrading({ upgrade: { drain: true, window: 'Sat 02:00-05:00' }, servers })
     expect(does(late)).toEqual([])
     expect(does(withFacts(late, { [hostIdOf('one')]: cordoned('drover') }))).toEqual(['k3s.start one'])
   })
 
-  it('accept pods again as soon as no run is at it, whatever became of it', () => {
+  it('uncordons a drained host as soon as no run is active', () => {
     const drained = withFacts(input, { [hostIdOf('one')]: cordoned('drover') })
     expect(does({ ...drained, isIdle: true })).toContain('node.uncordon one')
     const byPerson = withFacts(input, { [hostIdOf('one')]: cordoned('person') })
@@ -267,7 +267,7 @@ describe('drained hosts', () => {
     expect(waits({ ...withFacts(drained, {}, 'down'), isIdle: true })).toContain('api one')
   })
 
-  it('are drained one at a time, also where several restart at once', () => {
+  it('drains one host at a time, even when several restart together', () => {
     const two = upgrading({ upgrade: { drain: true, batch: 3 }, servers }, ['one', 'w10'])
     expect(does(two)).toEqual(['node.drain one for w11'])
     const next = withFacts(two, { [hostIdOf('w11')]: cordoned('drover') })

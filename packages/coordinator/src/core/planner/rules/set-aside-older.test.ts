@@ -50,10 +50,10 @@ const findings = (input: PlanInput): readonly string[] =>
     .map(({ level, said }) => `${level} ${said.code}`)
 
 describe('a restore on etcd', () => {
-  it('puts the snapshot on the seed while the others go on', () =>
+  it('restores the snapshot on the first server while the others keep running', () =>
     expect([does(asked), findings(asked)]).toEqual([['k3s.restore one'], []]))
 
-  it('then ends the incarnation before on all others, as one change, and starts nothing yet', () => {
+  it('then sets aside the data of all other servers as one change, and starts nothing yet', () => {
     const input = withFacts(asked, { [ONE]: restored })
     expect([does(input), findings(input)]).toEqual([
       ['k3s.set-aside two for one', 'k3s.set-aside three for one'],
@@ -61,7 +61,7 @@ describe('a restore on etcd', () => {
     ])
   })
 
-  it('starts the seed once no other server is left in the one before, and lets them join anew', () => {
+  it('starts the first server once no old member is left, then rejoins the others', () => {
     expect(does(withFacts(asked, { [ONE]: restored, [TWO]: aside }))).toEqual(['k3s.set-aside three for one'])
     expect(does(withFacts(asked, { [ONE]: restored, [TWO]: aside, [THREE]: aside }, 'down'))).toEqual([
       'k3s.start one',
@@ -70,7 +70,7 @@ describe('a restore on etcd', () => {
     expect(does(up).slice(0, 2)).toEqual(['k3s.start two', 'etcd.promote one for two'])
   })
 
-  it('does not wait for one that is away: it cannot go on by itself', () => {
+  it("doesn't wait for one offline server, which can't form a quorum alone", () => {
     const gone = withOffline(asked, TWO)
     expect([does(gone), planCluster(gone).findings.map(({ said }) => said.code)]).toEqual([
       ['k3s.restore one'],
@@ -84,7 +84,7 @@ describe('a restore on etcd', () => {
     ).toEqual(['k3s.start three', 'etcd.promote one for three'])
   })
 
-  it('takes one that comes back late out of the incarnation before, and does not write its settings until then', () => {
+  it('sets aside the data of a server that returns late before writing its config', () => {
     const input = withFacts(asked, { [ONE]: goingOn, [THREE]: { ...goingOn, claim } })
     expect(does(input).filter((line) => line.endsWith('two'))).toEqual(['k3s.set-aside two'])
     expect(planCluster(input).actions.find(({ kind }) => kind === 'k3s.set-aside')?.change).toBe(TWO)
@@ -93,7 +93,7 @@ describe('a restore on etcd', () => {
     ])
   })
 
-  it('waits for as many as could go on by themselves, with the arithmetic, before anything is touched and before the seed is started', () => {
+  it('waits before restoring or starting if the offline servers could form a quorum, and shows the counts', () => {
     const gone = withOffline(asked, TWO, THREE)
     expect([does(gone), waits(gone), findings(gone)]).toEqual([
       [],
@@ -110,7 +110,7 @@ describe('a restore on etcd', () => {
     ])
   })
 
-  it('goes on without those that a person has said to be off for good, and does not wait for them to join', () => {
+  it('proceeds without the servers that the operator declared permanently lost', () => {
     const lost = (input: PlanInput): PlanInput =>
       withOffline({ ...input, requests: [request([TWO, THREE])] }, TWO, THREE)
     expect([does(lost(asked)), findings(lost(asked))]).toEqual([
@@ -123,7 +123,7 @@ describe('a restore on etcd', () => {
     ).toEqual([])
   })
 
-  it('that is given up before anything was put back leaves everything as it is: the new promise is made by the seed last', () => {
+  it("keeps all data when a restore is abandoned early, and updates the first server's claim last", () => {
     const given = { ...asked, requests: [] }
     expect(does(given).filter((line) => !line.startsWith('schedule'))).toEqual([
       'k3s.config two',
@@ -134,7 +134,7 @@ describe('a restore on etcd', () => {
   })
 })
 
-describe('the second reader', () => {
+describe('restore invariants', () => {
   const why = { code: 'wait.node.ends', args: {} } as const
   const setAside = (host: HostId) =>
     makeAction(['k3s.set-aside', host], { cluster, incarnation: 2, seed: ONE }, why)
@@ -147,22 +147,22 @@ describe('the second reader', () => {
     checkPlan(input, [action]).map(({ said }) => said.code)
   const input = withFacts(asked, { [ONE]: restored })
 
-  it('has nothing against setting older data aside', () => expect(found(input, setAside(TWO))).toEqual([]))
+  it('accepts setting aside data of an earlier incarnation', () => expect(found(input, setAside(TWO))).toEqual([]))
 
   it.each<[string, PlanInput, HostId]>([
     ['the data of the seed', input, ONE],
     ['data of this incarnation', withFacts(input, { [TWO]: aside }), TWO],
     ['anything before the seed has a snapshot in its place', asked, TWO],
-  ])('finds that %s would be set aside', (_what, of, host) =>
+  ])('rejects setting aside %s', (_what, of, host) =>
     expect(found(of, setAside(host))).toEqual(['finding.wrong-aside']),
   )
 
-  it('finds a start beside a member of the incarnation before that still runs', () => {
+  it('rejects a start while a member of the previous incarnation is still running', () => {
     expect(found(input, start)).toEqual(['finding.two-clusters'])
     expect(found(withFacts(input, { [TWO]: aside, [THREE]: aside }), start)).toEqual([])
   })
 
-  it('finds a promise of the new incarnation with data of the one before', () => {
+  it('rejects claiming the new incarnation with data of the previous one', () => {
     const write = makeAction(
       ['k3s.config', TWO],
       { role: 'server', claim, config: { 'node-name': 'two' } },

@@ -50,7 +50,7 @@ const told = (of: PlanInput): readonly string[] => {
 const sets = (host: string, name: string, sha256: string | null): string =>
   expect.stringContaining(`${host}: [${JSON.stringify({ name, sha256 })}]`) as string
 
-it('gives all servers one add-on after the other', () => {
+it('writes add-ons to all servers one at a time', () => {
   expect(told(having({}))).toEqual(NAMES.map((name) => sets(name, 'a', A)))
   const late = file(A, { ready: false, said: 'default/a: ErrImageNeverPull' })
   expect(told(having({ a: late }))).toEqual(["add-on a isn't ready yet: default/a: ErrImageNeverPull"])
@@ -61,7 +61,7 @@ it('gives all servers one add-on after the other', () => {
   expect(told(having({ a: file(A), b: file(B) }))).toEqual([])
 })
 
-it('brings back what a server lost, and says that somebody changed it', () => {
+it('restores a missing or edited manifest, and reports the edit', () => {
   const whole = { a: file(A), b: file(B) }
   const changed = { a: file('c'.repeat(64), { changed: true }), b: file(B) }
   expect(told(having(whole, changed, { b: file(B) }))).toEqual([
@@ -70,7 +70,7 @@ it('brings back what a server lost, and says that somebody changed it', () => {
   ])
 })
 
-it('empties what is no longer wanted, and removes it when all that it made is gone', () => {
+it('empties an unwanted manifest, then removes it once its objects are gone', () => {
   const wanted = { a: file(A), b: file(B) }
   const old = {
     ...wanted,
@@ -88,7 +88,7 @@ it('empties what is no longer wanted, and removes it when all that it made is go
   expect(told(having(crds))).toEqual(NAMES.map((name) => sets(name, 'x-crds', EMPTY)))
 })
 
-it('is for later while a server comes up; one that is away gets its files when it is back', () => {
+it('waits while a server is starting, and writes to an offline server when it is back', () => {
   const starting = withFacts(having({}), {
     [hostIdOf('two')]: {
       k3s: { role: 'server', state: 'starting', wasActive: true, current: true, incarnation: 1 },

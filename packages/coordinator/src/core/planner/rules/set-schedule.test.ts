@@ -23,8 +23,8 @@ const told = (input: PlanInput): readonly string[] =>
     ({ kind, host, why }) => `${kind} ${input.view.hosts[host]?.name ?? ''}: ${render(why)}`,
   )
 
-describe('set-schedule', () => {
-  it('gives a server that is up the schedule of the spec, which is on from the first minute', () => {
+describe('setSnapshotSchedule', () => {
+  it("gives a running server the spec's schedule, which is enabled by default", () => {
     const input = inputOf()
     expect(told(input)).toEqual([])
     expect(told(without(input))).toEqual(["schedule.set one: the schedules on one don't match the spec"])
@@ -35,7 +35,7 @@ describe('set-schedule', () => {
     })
   })
 
-  it('gives another one where the spec says so, and takes it off', () => {
+  it('changes or removes the schedule when the spec does', () => {
     const input = inputOf({ snapshots: { schedule: '30 2 * * *', timeZone: 'Europe/Berlin', keep: 3 } })
     expect(
       told(without(input, { schedule: schedulesText(wantedSchedules(inputOf().spec, 0)) })),
@@ -47,7 +47,7 @@ describe('set-schedule', () => {
     ])
   })
 
-  it('waits until the server is up, also where it went away on its way up: nothing else waits for it', () => {
+  it('sets no schedule until the server is up, and waits for one that went offline while starting', () => {
     const input = without(inputOf())
     expect(told(withFacts(input, {}, 'down'))).toEqual([])
     const k3s = input.view.hosts[ONE]?.own.k3s
@@ -80,7 +80,7 @@ describe('set-schedule', () => {
     )
   })
 
-  it('delays what comes at most hourly, so that many clusters do not write at once', () => {
+  it("adds jitter to hourly or rarer schedules, so that clusters don't all write at once", () => {
     expect(wantedSchedules(inputOf().spec, 0)).toMatchObject([{ name: 'snapshot', jitterS: 300 }])
     expect(wantedSchedules(inputOf({ snapshots: { schedule: '*/5 * * * *' } }).spec, 0)).toMatchObject([
       { jitterS: 0 },

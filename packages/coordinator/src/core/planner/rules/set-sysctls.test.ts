@@ -28,8 +28,8 @@ const withBinary = (facts: Partial<HostFacts>): Partial<HostFacts> => ({
   ...facts,
 })
 
-describe('kernel values', () => {
-  it('are set once the binary is there, before k3s starts', () => {
+describe('setSysctls', () => {
+  it('sets sysctls after the binary install and before k3s starts', () => {
     expect(done(bare)).toEqual(['binary.install one', 'binary.install two'])
     const input = withFacts(bare, { [ONE]: withBinary({}) })
     expect(done(input)).toEqual(['binary.install two', 'sysctl.set one', 'k3s.config one'])
@@ -43,7 +43,7 @@ describe('kernel values', () => {
     expect(done(withFacts(bare, { [ONE]: { ...stopped, sysctls: kept } }))).toContain('k3s.start one')
   })
 
-  it('are told with what the host has', () => {
+  it("includes the host's current values in the reason", () => {
     const now = { ...KUBELET_SYSCTLS, 'kernel.panic': 7 }
     expect(whyOf(withFacts(ready, { [ONE]: { sysctls: { ...kept, now } } }))).toEqual([
       'protect-kernel-defaults needs these values; one has kernel.panic = 7',
@@ -56,7 +56,7 @@ describe('kernel values', () => {
     )
   })
 
-  it('are nobody’s matter where the flag is off, or on for the other role', () => {
+  it('sets sysctls only for roles with protect-kernel-defaults', () => {
     const of = (spec: PlanInput['spec']): readonly string[] =>
       done(
         withFacts(settledInput({ ...bare, spec }), {
@@ -72,7 +72,7 @@ describe('kernel values', () => {
     ])
   })
 
-  it('are given back by a deletion also where nothing else was done yet', () => {
+  it('uninstalls a host that has only sysctls when the cluster is deleted', () => {
     const input = { ...bare, requests: [buildRequest('delete-cluster')] }
     expect(done(input)).toEqual([])
     expect(done(withFacts(input, { [TWO]: { sysctls: kept } }))).toEqual(['k3s.uninstall two'])

@@ -29,7 +29,7 @@ const vipOf = (input: PlanInput, id: HostId, patch: Partial<HostFacts['vip']>): 
 })
 const text = (self: string, peers: string[]) => vipText({ address: vip.address, iface: 'eth0', self, peers })
 
-it('gives each server the others, and agents nothing', () => {
+it('gives each server its keepalived peers, and agents nothing', () => {
   const input = inputOf()
   expect(actions(input)).toEqual([])
   const none = withFacts(
@@ -47,7 +47,7 @@ it('gives each server the others, and agents nothing', () => {
   })
 })
 
-it('tells the present servers of a new one first, also where one of them is away', () => {
+it("adds a new server to the existing servers' peers first, even if one is offline", () => {
   const input = inputOf()
   const grown = withFacts(input, {
     [ONE]: vipOf(input, ONE, { text: text('10.0.0.11', ['10.0.0.12']) }),
@@ -59,7 +59,7 @@ it('tells the present servers of a new one first, also where one of them is away
   expect(actions(withOffline(grown, TWO))).toEqual([`one: ${changed}`])
 })
 
-it('takes it from everybody once the spec has none', () => {
+it('removes keepalived from all servers when the spec has no virtual IP', () => {
   const input = inputOf({})
   const kept = withFacts(input, { [TWO]: vipOf(input, TWO, { text: text('10.0.0.12', []) }) })
   expect(actions(kept)).toEqual([
@@ -67,7 +67,7 @@ it('takes it from everybody once the spec has none', () => {
   ])
 })
 
-it('new agents join once a server has the address; one that was there before is not held up', () => {
+it('starts new agents only once a server holds the virtual IP, without delaying existing agents', () => {
   const input = inputOf()
   const k3s = input.view.hosts[FOUR]?.own.k3s ?? null
   const free = (wasActive: boolean): PlanInput =>

@@ -67,10 +67,10 @@ const staged = (of: PlanInput): readonly string[] =>
     .map(({ host }) => of.view.hosts[host]?.name ?? '')
     .toSorted()
 
-describe('what is approved', () => {
+describe('the firewall.stage action', () => {
   const stageOf = (of: PlanInput) => planCluster(of).actions.find(({ kind }) => kind === 'firewall.stage')
 
-  it('names members by their digest, so that it is as short for a thousand', () => {
+  it("refers to members by digest, so its size doesn't grow with the cluster", () => {
     const action = stageOf(input)
     expect(action?.params).toMatchObject({
       members: { digest: digests('two').members, nodes: 6, servers: 3 },
@@ -78,7 +78,7 @@ describe('what is approved', () => {
     expect(action?.key).not.toContain('10.0.0.16')
   })
 
-  it('goes out with the list that the digest names, and not at all with another', () => {
+  it('sends the order with the member list that matches the digest, and fails with any other', () => {
     const action = stageOf(input)
     if (action === undefined) throw new Error('nothing to stage')
     const params = orderParams(action, {
@@ -98,44 +98,44 @@ describe('what is approved', () => {
   })
 })
 
-describe('new firewall rules are tried', () => {
-  it('on one agent first', () => expect(staged(input)).toEqual(['two']))
+describe('firewall rollout order', () => {
+  it('tries new rules on one agent first', () => expect(staged(input)).toEqual(['two']))
 
-  it('on no other host while that one tries them', () => {
+  it('starts no other trial while the first one runs', () => {
     expect(staged(standing({ two: 'staged' }))).toEqual([])
     expect(staged(ordered(input, 'firewall.stage', 'two'))).toEqual([])
   })
 
-  it('on all agents and one server once that one keeps them', () =>
+  it('tries the rules on all agents and one server once the first agent confirms them', () =>
     expect(staged(standing({ two: 'active' }))).toEqual(['one', 'wok', 'zen']))
 
-  it('on the next server when the one before keeps them', () => {
+  it('moves to the next server after the previous one confirms the rules', () => {
     expect(staged(standing({ two: 'active', wok: 'active', zen: 'active', one: 'staged' }))).toEqual([])
     expect(staged(standing({ two: 'active', wok: 'active', zen: 'active', one: 'active' }))).toEqual(['six'])
   })
 
-  it('on the next server only when the order that keeps them has ended too', () => {
+  it('moves to the next server only after the commit order has ended', () => {
     const kept = standing({ two: 'active', wok: 'active', zen: 'active', one: 'active' })
     expect(staged(ordered(kept, 'firewall.commit', 'one'))).toEqual([])
   })
 
-  it('on another agent, or a server, where the first are away', () => {
+  it('starts with another agent, or a server, when the first choices are offline', () => {
     expect(staged(away(input, 'two'))).toEqual(['wok'])
     expect(staged(away(input, ...AGENTS))).toEqual(['one'])
   })
 
-  it('first where others are on trial that nobody wants any more', () => {
+  it('starts with a host that has outdated rules on trial', () => {
     expect(staged(standing({ two: 'active', wok: 'active', zen: 'active', six: 'other' }))).toEqual(['six'])
   })
 
-  it('on no server while another cannot read what it has', () => {
+  it("starts no server trial while another server can't read its firewall", () => {
     expect(staged(standing({ two: 'active', wok: 'active', zen: 'unread', one: 'unread' }))).toEqual([])
     expect(planCluster(standing({ zen: 'unread' })).waits.map(({ key }) => key)).toContain(
       `unread@${hostIdOf('zen')}`,
     )
   })
 
-  it('and no plan of it troubles the second reader', () => {
+  it('never violates the firewall invariants', () => {
     const stands: readonly Stand[] = ['staged', 'active', 'other', 'unread']
     for (let seed = 0; seed < 400; seed += 1) {
       const one = [...SERVERS][seed % 3] ?? 'one'

@@ -40,14 +40,14 @@ const upgrading = (): PlanInput => {
   })
 }
 
-it('an agent that joins during an upgrade waits for the servers: no kubelet is newer than its API', () => {
+it('delays a new agent during an upgrade until the servers are upgraded', () => {
   expect(does(upgrading())).not.toContain('k3s.start w2')
   expect(waits(upgrading())).toContain('after-servers w2')
   expect(starts(upgrading())).toEqual(['one', 'w2', 'w1'])
   expect(forecast(upgrading()).findings.filter(({ level }) => level !== 'note')).toEqual([])
 })
 
-it('agents that take over changed settings restart after the server that has them, also while it gets them', () => {
+it('restarts agents after the server when inherited settings change, even before the server has them', () => {
   const { config, k3s } = whole.view.hosts[hostIdOf('one')]?.own ?? {}
   const changed = { ...whole, settled: { ...whole.settled, shared: 1 } }
   const behind = (name: string): Partial<HostFacts> => {
@@ -63,7 +63,7 @@ it('agents that take over changed settings restart after the server that has the
   expect(starts(withFacts(changed, agents))).toEqual(['w1', 'w2'])
 })
 
-it('an agent that is down with older settings is started while another host is stuck, but after its servers', () => {
+it('starts a stopped agent with outdated settings while another host is stuck, but after its servers', () => {
   const outdated = (name: string, more: object = {}): Record<string, Partial<HostFacts>> => {
     const { k3s } = whole.view.hosts[hostIdOf(name)]?.own ?? {}
     return k3s ? { [hostIdOf(name)]: { k3s: { ...k3s, current: false, ...more } } } : {}

@@ -25,8 +25,8 @@ const disputed = (input: PlanInput): PlanInput => ({
   view: { ...input.view, facts: { ...input.view.facts, otherCa: { value: TWO, seenAt: input.now } } },
 })
 
-describe('a cluster from before its hosts knew its CA', () => {
-  it('has the tokens of all who find it by another host written again, and nothing restarts', () => {
+describe("a cluster whose tokens aren't pinned to its CA", () => {
+  it('rewrites the tokens of all hosts that join through another, without a restart', () => {
     const before = unpinned(ONE, TWO, THREE, FOUR)
     expect(does(before)).toEqual(['one', 'two', 'three', 'four'].map((name) => `k3s.config ${name}`))
     expect(planCluster(before).actions.map(({ class: stepClass }) => stepClass)).toEqual(
@@ -42,21 +42,21 @@ describe('a cluster from before its hosts knew its CA', () => {
     )
   })
 
-  it('leaves alone a server that finds the cluster by itself', () => {
+  it('skips a single server, which has no join URL', () => {
     const alone = settledInput(
       buildInput({ hosts: hosts.slice(0, 1), spec: buildSpec({ servers: { names: ['one'] } }) }).input,
     )
     expect(does(withFacts(alone, { [ONE]: { pinned: false } }))).toEqual([])
   })
 
-  it('leaves alone who has not joined: the start that has it join names the CA', () => {
+  it("skips a host that hasn't joined, because joining pins its token", () => {
     const joins = withFacts(settled, { [THREE]: { ...preparedFacts(settled, THREE), pinned: false } })
     expect(does(joins)).toEqual(['k3s.start three', 'etcd.promote one for three'])
   })
 })
 
-describe('while two servers tell different CAs', () => {
-  it('no server and no agent joins', () => {
+describe('when two servers report different CAs', () => {
+  it('joins no server or agent', () => {
     const server = withFacts(settled, { [THREE]: preparedFacts(settled, THREE) })
     expect([does(disputed(server)), waits(disputed(server))]).toEqual([[], ['ca two']])
     const k3s = { role: 'agent', state: 'stopped', wasActive: false, current: false, incarnation: 1 } as const
@@ -65,14 +65,14 @@ describe('while two servers tell different CAs', () => {
     expect([does(disputed(agent)), waits(disputed(agent))]).toEqual([[], ['ca two']])
   })
 
-  it('nor before the first server has told any: its token would go to whoever answers', () => {
+  it('joins no host before the first server has reported its CA', () => {
     const server = withFacts(settled, { [THREE]: preparedFacts(settled, THREE) })
     const facts = { ...server.view.facts, awaitedCa: { value: ONE, seenAt: server.now } }
     const awaited = { ...server, view: { ...server.view, facts } }
     expect([does(awaited), waits(awaited)]).toEqual([[], ['ca one']])
   })
 
-  it('who has joined is started again', () => {
+  it('still restarts a host that has already joined', () => {
     const k3s = { role: 'agent', state: 'stopped', wasActive: true, current: true, incarnation: 1 } as const
     expect(does(disputed(withFacts(settled, { [FOUR]: { k3s } })))).toEqual(['k3s.start four'])
   })

@@ -22,16 +22,16 @@ const after = (seconds: number, ...silent: readonly HostId[]): PlanInput =>
 const away = (input: PlanInput): readonly string[] =>
   membersOf(input).flatMap((member) => (isAway(input, member) ? [member.name] : []))
 
-it('an agent is away once it has been silent for a minute', () => {
+it('skips an agent once it has been offline for a minute', () => {
   expect(away(after(59, W1))).toEqual([])
   expect(away(after(60, W1))).toEqual(['w1'])
 })
 
-it('a server never is, nor anybody while no server is heard', () => {
+it('never skips a server, or any host while no server is reachable', () => {
   expect(away(after(60, ONE, W1))).toEqual([])
 })
 
-it('nor is one that has never been up, that leaves, or that fell silent while k3s was started there', () => {
+it("doesn't skip an agent that never joined, is leaving, or went offline while starting", () => {
   const late = after(60, W1, W2)
   const { k3s } = late.view.hosts[W1]?.own ?? {}
   const fresh = withFacts(late, k3s ? { [W1]: { k3s: { ...k3s, wasActive: false } } } : {})

@@ -57,7 +57,7 @@ const leaving = (facts: Partial<HostFacts>): PlanInput => {
 const bare = { k3s: null, etcd: 'none', listed: 'none' } as const
 const learner = { k3s: starting, etcd: 'learner', listed: 'learner' } as const
 
-describe('the membership of a server', () => {
+describe('membershipOf', () => {
   it.each<[Membership, string, PlanInput]>([
     ['none', 'has nothing of k3s', seen(bare)],
     ['none', 'was starting and is in no list', seen({ ...bare, k3s: starting })],
@@ -92,11 +92,11 @@ describe('the membership of a server', () => {
     ],
     ['silent', 'has lost the others', seen({ etcd: 'unhealthy' })],
     ['silent', 'is away', seen({}, 1_000)],
-  ])('is %s where it %s', (expected, _what, input) => {
+  ])('returns %s for a server that %s', (expected, _what, input) => {
     expect(membershipOf(input, TWO)).toBe(expected)
   })
 
-  it('is judged by younger facts while a run changes members', () => {
+  it('requires fresher facts while a run changes members', () => {
     const later = { ...whole, now: NOW + 10_000 }
     expect([membershipOf(later, TWO), membershipOf({ ...later, isPaced: true }, TWO)]).toEqual([
       'voter',
@@ -105,7 +105,7 @@ describe('the membership of a server', () => {
   })
 })
 
-describe('the server that is being changed', () => {
+describe('serverBeingChanged', () => {
   it.each<[string, PlanInput, boolean]>([
     ['while a server joins', seen(learner, 0, [order]), true],
     ['until it votes, although its order is still open', seen({ k3s: starting }, 0, [order]), false],
@@ -122,7 +122,7 @@ describe('the server that is being changed', () => {
       true,
     ],
     ['not for an agent', { ...whole, open: [{ ...order, change: hostIdOf('four') }] }, false],
-  ])('is held %s', (_what, input, expected) => {
+  ])('decides whether a server counts as being changed: %s', (_what, input, expected) => {
     expect(serverBeingChanged(input)?.server).toBe(expected ? TWO : undefined)
   })
 })

@@ -30,12 +30,12 @@ const prepared = (id: HostId, server: string): Partial<HostFacts> => ({
 const does = (input: PlanInput): readonly string[] =>
   planCluster(input).actions.map(({ kind, why }) => `${kind} ${render(why)}`)
 
-describe('the server by which a host finds its cluster', () => {
-  it('is the seed while nobody votes, and none for the seed itself', () => {
+describe('joinUrl', () => {
+  it('points to the first server while no server votes, and is null for the first server', () => {
     expect([ONE, TWO, THREE, FOUR].map((id) => joinUrl(bare, id))).toEqual([null, url(11), url(11), url(11)])
   })
 
-  it('is another one for the seed as soon as one votes, which restarts nothing', () => {
+  it('gives the first server a join URL once another server votes, without a restart', () => {
     const alone = withFacts(settled, { [ONE]: { config: { text: renderConfig({}), overridden: {} } } })
     expect(joinUrl(alone, ONE)).toBe(url(12))
     const text = settledFacts(settled, ONE).config?.text.replace(/^server: .*\n/m, '') ?? ''
@@ -45,7 +45,7 @@ describe('the server by which a host finds its cluster', () => {
     ])
   })
 
-  it('stays for whoever has joined, however it fares', () => {
+  it("keeps a joined host's URL even when that server is offline", () => {
     const gone = withOffline(withOffline(settled, ONE), TWO)
     expect([ONE, TWO, THREE, FOUR].map((id) => joinUrl(gone, id))).toEqual([
       url(12),
@@ -56,7 +56,7 @@ describe('the server by which a host finds its cluster', () => {
     expect(planCluster(withOffline(settled, ONE))).toEqual({ actions: [], waits: [], findings: [] })
   })
 
-  it('is one that votes for whoever has not joined, also where the settings name another one already', () => {
+  it("gives a host that hasn't joined a voting server, even if its config names another", () => {
     const late = withFacts(withOffline(settled, ONE), {
       [THREE]: prepared(THREE, url(11)),
       [FOUR]: { ...prepared(FOUR, url(11)), k3s: null },
@@ -66,7 +66,7 @@ describe('the server by which a host finds its cluster', () => {
     expect(joinUrl(back, FOUR)).toBe(url(13))
   })
 
-  it('is replaced where it is no server of the cluster any more, without a restart', () => {
+  it('replaces the URL of a removed server without a restart', () => {
     const { [ONE]: _one, ...roles } = settled.settled.roles
     const fewer = { ...settled, settled: { ...settled.settled, roles, seed: TWO } }
     expect([joinUrl(fewer, TWO), joinUrl(fewer, THREE), joinUrl(fewer, FOUR)]).toEqual([
@@ -85,7 +85,7 @@ describe('the server by which a host finds its cluster', () => {
     )
   })
 
-  it('on SQLite is its one server, which itself has none', () => {
+  it('points to the only server on SQLite, which has no join URL itself', () => {
     const sqlite = settledInput(
       buildInput({
         hosts: hosts.slice(0, 2),
@@ -96,7 +96,7 @@ describe('the server by which a host finds its cluster', () => {
   })
 })
 
-describe('with the seed away', () => {
+describe('with the first server offline', () => {
   const gone = withOffline(settled, ONE)
   const ask = (input: PlanInput, server?: HostId): PlanInput => ({
     ...input,
@@ -108,7 +108,7 @@ describe('with the seed away', () => {
       (params as { readonly server?: unknown }).server,
     ])
 
-  it('nothing is waited for, also once Kubernetes has taken its Node for not Ready', () => {
+  it('waits for nothing, even when its Node is NotReady', () => {
     expect(planCluster(withFacts(gone, { [ONE]: { node: 'notReady' } }))).toEqual({
       actions: [],
       waits: [],
@@ -119,12 +119,12 @@ describe('with the seed away', () => {
     ).toEqual([`node@${ONE}`])
   })
 
-  it('a kubeconfig comes through another server, and names the endpoint', () => {
+  it('reads a kubeconfig from another server, with the usual API endpoint', () => {
     expect(reads(ask(settled))).toEqual([[ONE, url(11)]])
     expect(reads(ask(gone))).toEqual([[TWO, url(11)]])
   })
 
-  it('a server that was named is gone through, and is what the kubeconfig names', () => {
+  it('reads from a requested server, and points the kubeconfig at it', () => {
     expect(reads(ask(gone, THREE))).toEqual([[THREE, url(13)]])
     expect([reads(ask(gone, ONE)), planCluster(ask(gone, ONE)).waits.map(({ key }) => key)]).toEqual([
       [],
@@ -132,7 +132,7 @@ describe('with the seed away', () => {
     ])
   })
 
-  it('an agent is started, and an API that is down is asked of another server', () => {
+  it('configures a new agent, and waits for the API on another server', () => {
     const late = withFacts(gone, {
       [FOUR]: {
         k3s: { role: 'agent', state: 'stopped', wasActive: false, current: false, incarnation: 1 },
@@ -146,17 +146,17 @@ describe('with the seed away', () => {
   })
 })
 
-describe('the shared address', () => {
+describe('joining through the virtual IP', () => {
   const withVip = (input: PlanInput): PlanInput => ({
     ...input,
     spec: { ...spec, vip: { address: '10.0.0.50', by: 'keepalived' } },
   })
 
-  it('is the way in for new agents, and for no server', () => {
+  it('uses the virtual IP for new agents, but never for servers', () => {
     expect([ONE, TWO, FOUR].map((id) => joinUrl(withVip(bare), id))).toEqual([null, url(11), url(50)])
   })
 
-  it('stays that of an agent for as long as the spec has it; one that was there before keeps its server', () => {
+  it('keeps an agent on the virtual IP while the spec has one, and older agents on their server', () => {
     const joined = withFacts(settled, {
       [FOUR]: { config: { text: renderConfig({ server: url(50) }), overridden: {} } },
     })

@@ -18,7 +18,7 @@ const whole = settledInput(
 const withDown = (...names: readonly string[]): PlanInput =>
   withFacts(whole, Object.fromEntries(names.map((name) => [hostIdOf(name), { etcd: 'unhealthy' }])))
 
-it('names servers without a vote only while the others have the quorum', () => {
+it('lists non-voting servers only while the others have quorum', () => {
   expect([...votelessOf(whole)]).toEqual([])
   expect([...votelessOf(withDown('two'))]).toEqual([hostIdOf('two')])
   expect([...votelessOf(withDown('one', 'two'))]).toEqual([])

@@ -6,16 +6,16 @@ import { isSpared, volumesText } from './volumes.ts'
 const ONE = { count: 1, names: ['shop/db'] }
 const NONE = { count: 0, names: [] }
 
-describe('volumes in a sentence', () => {
+describe('formatVolumes', () => {
   it.each([
     [ONE, 'shop/db'],
     [{ count: 5, names: ['a', 'b', 'c', 'd', 'e'] }, 'a, b, c, d, e'],
     [{ count: 40, names: ['a', 'b', 'c', 'd', 'e', 'f'] }, 'a, b, c, d, e and 35 more'],
     [undefined, "it hasn't said which it has"],
-  ])('%j', (volumes, text) => expect(volumesText(volumes)).toBe(text))
+  ])('formats %j', (volumes, text) => expect(volumesText(volumes)).toBe(text))
 })
 
-describe('a host that was lost is spared', () => {
+describe('isSparedForVolumes', () => {
   /** The host and its inventory were last seen at time 100. */
   const isSparedWith = (volumes: HostTraits['volumes'], lost?: Partial<Lost>, online = true): boolean => {
     const traits = volumes === undefined ? {} : { volumes }
@@ -23,18 +23,18 @@ describe('a host that was lost is spared', () => {
     return isSpared(host, { role: 'server', at: 50, unasked: true, ...lost })
   }
 
-  it('where a policy gave it up, and it came back with volumes', () => {
+  it('spares an automatically replaced host that came back with volumes', () => {
     expect(isSparedWith(ONE)).toBe(true)
     expect(isSparedWith(NONE)).toBe(false)
     expect(isSparedWith(ONE, {}, false)).toBe(false)
   })
 
-  it('until it has told since then that it has none', () => {
+  it('spares the host until it reports having no volumes since the loss', () => {
     expect(isSparedWith(undefined)).toBe(true)
     expect(isSparedWith(NONE, { at: 200 })).toBe(true)
   })
 
-  it('not where a person gave it up', () => {
+  it("doesn't spare a host that the operator declared lost", () => {
     const host = buildHost({ name: 'one', now: 100, measured: { traits: { volumes: ONE } } })
     expect(isSpared(host, { role: 'server', at: 50 })).toBe(false)
   })

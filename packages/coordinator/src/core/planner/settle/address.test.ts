@@ -8,8 +8,8 @@ const route = '10.0.0.0/24 dev eth0 proto kernel scope link src 10.0.0.30'
 const chosen = (addresses: readonly Address[], family: 4 | 6 = 4): ChosenAddress | null =>
   chooseAddress(buildHost({ name: 'one', measured: { addresses } }), { network: undefined, family })
 
-describe("a node's address", () => {
-  it('is the one that the host sends from, never a floating or a secondary one, with the route that says so', () => {
+describe('chooseAddress', () => {
+  it("picks the host's source address over floating and secondary ones, and cites the route", () => {
     const found = chosen([
       { ...lan, ip: '10.0.0.5', prefix: 32, source: null },
       { ...lan, ip: '10.0.0.6', passing: 'secondary', source: null },
@@ -21,7 +21,7 @@ describe("a node's address", () => {
     )
   })
 
-  it('is no temporary or deprecated one of IPv6', () =>
+  it('skips temporary and deprecated IPv6 addresses', () =>
     expect(
       chosen(
         [

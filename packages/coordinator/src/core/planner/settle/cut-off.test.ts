@@ -42,8 +42,8 @@ const found = (callers: readonly Caller[], firewall = {}, at = '10.0.0.11'): rea
 
 const NOTE = expect.stringMatching(/^note the coordinator runs on one/) as string
 
-describe('the coordinator on a member', () => {
-  it('stays reachable for members, admins, its own host and who comes in by a tunnel', () => {
+describe("the firewall on the coordinator's host", () => {
+  it('keeps the coordinator reachable for members, admins, its own host and tunnel peers', () => {
     expect(
       found([
         caller('one', '127.0.0.1'),
@@ -54,7 +54,7 @@ describe('the coordinator on a member', () => {
     ).toEqual([NOTE])
   })
 
-  it('is not closed to whoever speaks to it: that is refused, with their names', () => {
+  it('rejects rules that would block connected hosts, and names them', () => {
     expect(found([caller('two', '203.0.113.5'), caller('far', '2001:db8::7')])).toEqual([
       'fatal the firewall on one would close port 8443 of the coordinator to hosts that are connected now: two (203.0.113.5), far (2001:db8::7)',
       NOTE,
@@ -64,10 +64,10 @@ describe('the coordinator on a member', () => {
     ).toMatch(/h7 \(192.0.2.7\), 3 more$/)
   })
 
-  it('is closed to who is away only if a person agrees', () =>
+  it('asks the operator before blocking an offline host', () =>
     expect(found([caller('old', '192.0.2.9', false)])[0]).toMatch(/^asks .* old \(192.0.2.9\)$/))
 
-  it('needs no word where the spec opens its port, where it runs elsewhere, or where there is no firewall', () => {
+  it('reports nothing when the spec opens the port or the coordinator runs elsewhere', () => {
     const far = [caller('far', '192.0.2.7')]
     expect(found(far, { expose: [{ ports: ['8400-8500'], to: 'anyone' }] })).toEqual([])
     expect(found(far, {}, '10.0.0.99')).toEqual([])

@@ -21,7 +21,7 @@ const leased = (ip: string): Partial<Measured> => ({
   addresses: [{ iface: 'eth0', ip, prefix: 24, dynamic: true }],
 })
 
-it('refuses what a DHCP server on a host gives out, unless the cluster has it already', () => {
+it("rejects addresses in a host's DHCP range, unless the cluster already uses them", () => {
   const gives = (range: string): Partial<Measured> => ({ traits: { dhcpRanges: [range] } })
   expect(said(gives('10.0.0.51-10.0.0.99'))).toEqual([])
   expect(said({}, gives('10.0.0.50-10.0.0.100'))).toEqual([
@@ -31,7 +31,7 @@ it('refuses what a DHCP server on a host gives out, unless the cluster has it al
   expect(said(gives('10.0.0.50-10.0.0.100'), {}, { approved: spec })).toEqual([])
 })
 
-it('warns of what lies between two leases in its network', () => {
+it('warns about an address between two DHCP leases in its network', () => {
   expect(said(leased('10.0.0.11'), leased('10.0.0.60'))).toEqual([
     'asks: the vip 10.0.0.50 lies between 10.0.0.11 and 10.0.0.60, which hosts have by DHCP: another machine may be given it',
   ])
@@ -39,7 +39,7 @@ it('warns of what lies between two leases in its network', () => {
   expect(said({}, leased('10.0.0.60'))).toEqual([])
 })
 
-it('refuses both where the servers are in a cloud without ARP', () => {
+it('rejects a virtual IP and a pool when the servers are in a cloud without ARP', () => {
   const refused: unknown = expect.stringMatching(/^fatal: one runs in Azure/)
   expect(said({ traits: { cloud: 'Azure' } })).toEqual([refused, refused])
   expect(said({}, { traits: { cloud: 'Azure' } })).toEqual([])

@@ -12,11 +12,11 @@ const said = (before: object, now: object): readonly string[] =>
   )
 const WEB = { expose: [{ ports: [80, 443], to: 'anyone' }] }
 
-it('says nothing where the same is written in other words', () => {
+it('reports nothing when the same ports are written differently', () => {
   expect(said(WEB, { expose: [{ ports: ['ingress'], to: 'anyone' }] })).toEqual([])
 })
 
-it('says what closes and what opens, on which hosts and to whom', () => {
+it('reports which ports close and open, on which hosts and to which sources', () => {
   expect(
     said(WEB, {
       admins: ['10.1.0.0/24'],

@@ -16,7 +16,7 @@ const SERVICE = own('Service', {
   ports: [{ port: 80 }, { port: 443, protocol: 'UDP' }],
 })
 
-it('a Service takes ports of the hosts by ServiceLB, and not by MetalLB', () => {
+it('treats a LoadBalancer Service as using host ports with ServiceLB, but not with MetalLB', () => {
   expect(found({ name: 'traefik' }, SERVICE)).toEqual([
     'fatal: add-on traefik and Service default/web of add-on apps both need tcp/80 on every host, and only one of them can have it',
   ])
@@ -25,7 +25,7 @@ it('a Service takes ports of the hosts by ServiceLB, and not by MetalLB', () => 
   expect(found({ name: 'traefik' }, own('Service', { ports: [{ port: 80 }] }))).toEqual([])
 })
 
-it('pods are refused only where both have to be on every host', () => {
+it('makes a host port conflict fatal only when both workloads run on every host', () => {
   const containers = [{ ports: [{ containerPort: 9100 }] }]
   const levels = (spec: object): readonly string[] =>
     found({ name: 'monitoring' }, own('DaemonSet', { template: { spec } })).map((line) =>
@@ -38,13 +38,13 @@ it('pods are refused only where both have to be on every host', () => {
   ])
 })
 
-it('what a cluster lives with already holds up no other change', () => {
+it('ignores a port conflict that the approved spec already has', () => {
   const spec = buildSpec({ addons: [{ name: 'traefik' }, SERVICE], options: {} })
   expect(findPortClashes({ spec, approved: spec })).toEqual([])
   expect(findPortClashes({ spec, approved: buildSpec({}) })).toHaveLength(1)
 })
 
-it('names only the first of thousands of clashes', () => {
+it('reports only the first 20 of a thousand port conflicts', () => {
   const ports = Array.from({ length: 1_000 }, (_, at) => ({ port: 10_000 + at }))
   const service = own('Service', { type: 'LoadBalancer', ports })
   expect(found(service, { ...service, name: 'more' })).toHaveLength(20)

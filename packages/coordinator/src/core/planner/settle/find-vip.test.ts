@@ -18,7 +18,7 @@ const said = (host: HostView, address = '10.0.0.50'): readonly string[] =>
   )
 const address = (ip: string, prefix = 24) => ({ iface: 'eth0', ip, prefix, dynamic: false })
 
-it('a free address in the network of the servers is all right', () => {
+it("accepts an unused virtual IP in the servers' network", () => {
   expect(said(buildHost({ name: 'one' }))).toEqual([])
 })
 
@@ -48,12 +48,12 @@ it.each([
     '10.0.0.50',
     'without keepalived',
   ],
-])('an address %s is refused', (...[, host, vip, text]) => {
+])('rejects a virtual IP %s', (...[, host, vip, text]) => {
   expect(said(host, vip)).toEqual([expect.stringMatching(/^fatal /)])
   expect(said(host, vip)[0]).toContain(text)
 })
 
-it('kube-vip takes a majority of the servers, and one name of their NICs', () => {
+it('rejects kube-vip with two servers or with different interface names', () => {
   const found = (names: readonly string[], iface = 'eth0'): readonly string[] => {
     const hosts = names.map((name, at) => {
       const place = { ...address(`10.0.0.1${String(at + 1)}`), iface: at === 0 ? 'eth0' : iface }
@@ -75,7 +75,7 @@ it('kube-vip takes a majority of the servers, and one name of their NICs', () =>
   expect(found(['one', 'two', 'three'], 'ens3')).toEqual(['fatal finding.vip-nics'])
 })
 
-it('the shared address names no host: its server keeps its own, and the coordinator may run elsewhere', () => {
+it('never uses the virtual IP as a node address or to locate the coordinator', () => {
   const spec = specWith('10.0.0.5')
   const addresses = [address('10.0.0.5', 32), address('10.0.0.11')]
   const { input } = buildInput({ hosts: [buildHost({ name: 'one', measured: { addresses } })], spec })

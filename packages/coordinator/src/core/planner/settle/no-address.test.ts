@@ -17,7 +17,7 @@ it.each([
     'one has only IPv4 addresses there, but network.pods is IPv6',
     'in the spec, set network.pods to 10.42.0.0/16 and network.services to 10.43.0.0/16',
   ],
-])('a host of another family than the pods: %j', ({ ip, network }, sentence, next) => {
+])("explains a host whose IP family differs from the pods': %j", ({ ip, network }, sentence, next) => {
   const addresses = [{ iface: 'eth0', ip, prefix: 24, dynamic: false }]
   const { findings } = buildInput({
     hosts: [buildHost({ name: 'one', measured: { addresses } })],

@@ -5,12 +5,12 @@ import { buildInput } from '@drover/test/kit/builders/plan-input.ts'
 import { describe, expect, test } from 'vitest'
 import { rttUsOf } from './server-links.ts'
 
-describe('the round trip between two hosts', () => {
+describe('rttUsOf', () => {
   const [one, two] = [hostIdOf('one'), hostIdOf('two')]
   const between = (...hosts: readonly HostView[]): number | null =>
     rttUsOf(buildInput({ hosts }).input.view, [one, two])
 
-  test('is what the quicker of them measured: a busy host adds to it what the way does not', () => {
+  test("uses the lower of the two hosts' measurements", () => {
     expect(
       between(
         buildHost({ name: 'one', measured: { rttUs: { [two]: 175_000 } } }),
@@ -19,7 +19,7 @@ describe('the round trip between two hosts', () => {
     ).toBe(900)
   })
 
-  test('is unknown where neither has measured it', () => {
+  test('returns null when neither host has measured the round trip', () => {
     expect(between(buildHost({ name: 'one' }), buildHost({ name: 'two' }))).toBeNull()
   })
 })

@@ -27,7 +27,7 @@ const said = ({ findings }: SettleResult): readonly string[] =>
 const three = (measured: Partial<Measured>, names = NAMES): ReturnType<typeof buildInput> =>
   buildInput({ hosts: names.map((name) => server(name, measured)), spec: spec(names) })
 
-describe('the timing of etcd', () => {
+describe('resolveEtcdTiming', () => {
   it.each<
     readonly [
       what: string,
@@ -40,11 +40,11 @@ describe('the timing of etcd', () => {
     ['a link slower than the quickest heartbeat', [100.1, 1_200], [110, 1_100]],
     ['a slow disk: fifty writes', [0.4, 60_000], [100, 3_000]],
     ['beyond what k3s itself takes', [0.4, 120_000], [500, 5_000]],
-  ])('%s', (_what, [ms, fsyncP99Us], timing) =>
+  ])('chooses the timing for %s', (_what, [ms, fsyncP99Us], timing) =>
     expect(timingOf(three({ ...rtt(ms), fsyncP99Us }))).toEqual(timing),
   )
 
-  it("is k3s's own where a link or a disk is not measured, and says which", () => {
+  it("uses k3s's default when a link or disk wasn't measured, and says which", () => {
     const [links, disks] = [three({}), three({ ...rtt(1), fsyncP99Us: null })]
     expect([timingOf(links), timingOf(disks)]).toEqual([
       [500, 5_000],
@@ -56,13 +56,13 @@ describe('the timing of etcd', () => {
     ])
   })
 
-  it('of one server takes no link, and a link may be measured from either end', () => {
+  it('needs no link for one server, and accepts a link measured from either end', () => {
     expect(timingOf(three({}, ['one']))).toEqual([100, 1_000])
     const hosts = [server('one', {}), server('two', rtt(1)), server('three', rtt(1))]
     expect(timingOf(buildInput({ hosts, spec: spec(NAMES) }))).toEqual([100, 1_000])
   })
 
-  it('is none on SQLite', () =>
+  it('returns no timing on SQLite', () =>
     expect(buildInput({ hosts: [server('one', {})] }).settled.etcd).toBeUndefined())
 })
 
@@ -94,7 +94,7 @@ describe('a cluster that has run', () => {
     })
   }
 
-  it('keeps its timing when it grows, with its reason, and asks before a server joins that does not carry it', () => {
+  it('keeps its etcd timing when it grows, and asks before a slower server joins', () => {
     const grown = again(NAMES)
     expect([timingOf(grown), whyOf(grown)]).toEqual([[100, 1_000], whyOf(before)])
     expect(said(grown)).toContain('asks finding.etcd-timing')
@@ -102,10 +102,10 @@ describe('a cluster that has run', () => {
     expect(said(again(['one']))).toEqual([])
   })
 
-  it('never goes back to SQLite', () =>
+  it('rejects going back from etcd to SQLite', () =>
     expect(said(again(['one'], { sqlite: true }))).toContain('fatal finding.to-sqlite'))
 
-  it('may be settled anew as long as nothing has been written', () => {
+  it('allows changing the datastore while nothing has been written', () => {
     const base = {
       ...before.input,
       spec: buildSpec(),

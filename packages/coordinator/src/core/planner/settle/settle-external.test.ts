@@ -30,8 +30,8 @@ const settled = (external: string, hosts: readonly HostPatch[] = [one, two]): Se
 }
 const found = (result: SettleResult): readonly string[] => result.findings.map(({ said }) => said.code)
 
-describe('the interface by which others reach hosts', () => {
-  it('is the one in the network of the spec; who has none is reached by nodes alone', () => {
+describe('resolveExternalAddresses', () => {
+  it("picks the interface in the spec's external network, and skips hosts without one", () => {
     const { settled: chosen, ...result } = settled('198.51.100.0/24')
     expect(chosen.external).toEqual({ [ONE]: { ip: '198.51.100.11', iface: 'eth1' } })
     expect(chosen.why.map(render)).toContain(
@@ -40,14 +40,14 @@ describe('the interface by which others reach hosts', () => {
     expect(found({ settled: chosen, ...result })).toEqual([])
   })
 
-  it('admits nobody as a node', () => {
+  it("marks the external interface so that no traffic on it counts as a node's", () => {
     const { settled: chosen } = settled('eth1')
     const spec = buildSpec({ network: { external: 'eth1' }, firewall: { admins: ['203.0.113.0/24'] } })
     expect(desiredFirewall({ spec, settled: chosen }, ONE)?.ruleset.outside).toEqual(['eth1'])
     expect(desiredFirewall({ spec, settled: chosen }, TWO)?.ruleset.outside).toBeUndefined()
   })
 
-  it('is refused where it is the one of the node address, or nobody has it', () => {
+  it('rejects an external interface that is the node interface, or that no host has', () => {
     expect(found(settled('eth0'))).toEqual(['finding.external-same', 'finding.external-same'])
     expect(found(settled('192.0.2.0/24'))).toEqual(['finding.external-none'])
   })

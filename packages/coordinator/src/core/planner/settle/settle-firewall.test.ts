@@ -32,7 +32,7 @@ const settled = (hosts: readonly HostPatch[], more: Partial<SettleInput> = {}): 
     ...more,
   })
 
-describe('interfaces', () => {
+describe('filtered interfaces', () => {
   const addresses = [
     address('eth1', '203.0.113.5'),
     address('eth0', '10.0.0.11'),
@@ -42,13 +42,13 @@ describe('interfaces', () => {
     address('br0', '10.8.0.1'),
   ]
 
-  it('are guarded where outsiders come in, not where pods and tunnels do', () =>
+  it('filters external interfaces, but not those of pods and tunnels', () =>
     expect(guardedInterfaces({ addresses }, 'eth0')).toEqual(['br0', 'eth0', 'eth1']))
 
-  it('are guarded where the node address is, whatever they are called', () =>
+  it('always filters the node interface, whatever its name', () =>
     expect(guardedInterfaces({ addresses }, 'wg0')).toContain('wg0'))
 
-  it('stay guarded once they were', () => {
+  it('keeps filtering an interface that was filtered before', () => {
     const first = settled([{ name: 'one', measured: { addresses } }, two])
     const gone = settled([{ name: 'one', facts: {} }, two], { previous: first.settled })
     expect(gone.settled.firewall?.hosts[ONE]?.guarded).toEqual(['br0', 'eth0', 'eth1'])
@@ -57,7 +57,7 @@ describe('interfaces', () => {
 })
 
 describe('the coordinator', () => {
-  it('is found on the host that has its address', () => {
+  it('locates the coordinator on the host that has its address', () => {
     const { settled: choice } = settled([{ name: 'one' }, two], {
       coordinator: { addresses: ['10.0.0.12', '172.17.0.1'], port: 8443 },
     })
@@ -67,7 +67,7 @@ describe('the coordinator', () => {
     ])
   })
 
-  it('bears witness where people may reach SSH from, and so do hosts outside of the cluster', () => {
+  it('uses the coordinator and non-member hosts as probers if they are in an admin network', () => {
     const desk = { name: 'desk', ip: '198.51.100.7' }
     const far = { name: 'far', ip: '192.0.2.7' }
     const witnesses = (ip: string) =>
@@ -77,17 +77,17 @@ describe('the coordinator', () => {
   })
 })
 
-describe('the drover command', () => {
+describe('the drover command as a prober', () => {
   const alone = (more: Partial<SettleInput>, hosts: readonly HostPatch[] = [{ name: 'one' }]) =>
     settled(hosts, more).settled.firewall
-  it('bears witness for a host that is alone, where people may reach SSH from', () => {
+  it('uses the command to probe a single host when it runs in an admin network', () => {
     expect(alone({ operator: '198.51.100.7' })).toMatchObject({
       witnesses: ['operator'],
       operator: '198.51.100.7',
     })
   })
 
-  it('is not asked where others could, from elsewhere, or from the host itself', () => {
+  it("doesn't use the command if others can probe, or it runs outside the admin networks or on the host", () => {
     const desk = { name: 'desk', ip: '198.51.100.8' }
     const spec = buildSpec({ firewall: { admins: ['10.0.0.0/24'] } })
     expect(alone({ operator: '198.51.100.7' }, [{ name: 'one' }, two])?.witnesses).toEqual([])
@@ -97,5 +97,5 @@ describe('the drover command', () => {
   })
 })
 
-it('nothing is settled for a firewall that the spec does not have', () =>
+it('resolves no firewall when the spec has none', () =>
   expect(settled([{ name: 'one' }, two], { spec: buildSpec() }).settled).not.toHaveProperty('firewall'))

@@ -15,7 +15,7 @@ const said = ({ findings }: SettleResult): readonly string[] =>
 const rolesOf = ({ settled }: SettleResult, names: readonly string[]): readonly (string | undefined)[] =>
   names.map((name) => settled.roles[hostIdOf(name)])
 
-describe('addresses', () => {
+describe('node addresses', () => {
   const multi = buildHost({
     name: 'one',
     measured: {
@@ -34,12 +34,12 @@ describe('addresses', () => {
   const nodeOf = (network: object): unknown =>
     buildInput({ hosts: [multi], spec: buildSpec({ network }) }).settled.node[hostIdOf('one')]
 
-  it('in the network of the spec, a fixed one before one by DHCP', () =>
+  it("picks an address in the spec's network, preferring static over DHCP", () =>
     expect(nodeOf({ node: '10.0.0.0/24' })).toEqual({ ip: '10.0.0.20', iface: 'lan0' }))
-  it('on the interface of the spec', () =>
+  it("picks an address on the spec's interface", () =>
     expect(nodeOf({ node: 'lan0' })).toEqual({ ip: '10.0.0.20', iface: 'lan0' }))
-  it('where the default route leaves', () => expect(nodeOf({})).toEqual({ ip: '203.0.113.9', iface: 'wan0' }))
-  it('says what it was read from', () => {
+  it("picks the address on the default route's interface by default", () => expect(nodeOf({})).toEqual({ ip: '203.0.113.9', iface: 'wan0' }))
+  it('cites the route that the choice is based on', () => {
     const seen = buildHost({
       name: 'one',
       measured: { defaultEvidence: 'default via 10.0.0.1 dev eth0 proto dhcp' },
@@ -49,14 +49,14 @@ describe('addresses', () => {
       'one uses 10.0.0.11 on eth0, which has the default route (default via 10.0.0.1 dev eth0 proto dhcp)',
     )
   })
-  it('of the family of the pods', () => {
+  it("picks an address of the pods' IP family", () => {
     expect(nodeOf({ node: 'lan0', pods: 'fd02::/48', services: 'fd03::/112' })).toEqual({
       ip: 'fd00::20',
       iface: 'lan0',
     })
   })
 
-  it('none that fits is said', () => {
+  it('reports a fatal finding when no address fits', () => {
     const away = buildInput({ hosts: [multi], spec: buildSpec({ network: { node: '192.168.0.0/24' } }) })
     expect(said(away)).toEqual([
       'fatal one has no address in 192.168.0.0/24; it has 10.0.0.20 on lan0, fd00::20 on lan0, 10.0.0.21 on lan0, 203.0.113.9 on wan0',
@@ -70,7 +70,7 @@ describe('addresses', () => {
     ])
   })
 
-  it('a named host without an inventory has none', () => {
+  it('reports a fatal finding for a named host without an inventory', () => {
     const { measured: _measured, ...blind } = one
     expect(said(buildInput({ hosts: [blind] }))).toEqual([
       "fatal one hasn't sent a recent inventory, so it isn't in this plan",
@@ -78,7 +78,7 @@ describe('addresses', () => {
   })
 })
 
-describe('a cluster that exists', () => {
+describe('an existing cluster', () => {
   const first = buildInput({ hosts: [one, two] }).settled
   const claim = { cluster: 'home', incarnation: 1, seed: hostIdOf('one') } as never
   const k3s = { role: 'server', state: 'active', wasActive: true, current: true, incarnation: 1 } as const
@@ -91,7 +91,7 @@ describe('a cluster that exists', () => {
       ...patch,
     })
 
-  it('keeps roles, seed and addresses however it measures now', () => {
+  it('keeps roles, first server and addresses regardless of new measurements', () => {
     const better = buildHost({ name: 'zzz', ip: '10.0.0.30', measured: { memoryMb: 999_999 } })
     const moved = [
       member('one', '10.0.0.99', { measured: { memoryMb: 100, addresses: [] } }),
@@ -106,7 +106,7 @@ describe('a cluster that exists', () => {
     expect(result.findings).toEqual([])
   })
 
-  it('takes in new hosts', () => {
+  it('adds new hosts that match the spec', () => {
     const three = buildHost({ name: 'three', ip: '10.0.0.13', labels: worker })
     const result = buildInput({
       hosts: [member('one', '10.0.0.11'), member('two', '10.0.0.12'), three],
@@ -115,7 +115,7 @@ describe('a cluster that exists', () => {
     expect(rolesOf(result, ['one', 'two', 'three'])).toEqual(['server', 'agent', 'agent'])
   })
 
-  it('asks before a member leaves, and keeps one that is no longer there', () => {
+  it('asks before a member leaves, and rejects the removal of a host that no longer exists', () => {
     const spec = buildSpec({ agents: { names: ['x'] } })
     const result = buildInput({
       hosts: [
@@ -137,7 +137,7 @@ describe('a cluster that exists', () => {
     expect(said(gone)[0]).toMatch(/^fatal h-[a-z2-7]{16} will leave cluster home/)
   })
 
-  it('does not move to another network', () => {
+  it('rejects moving to another node network', () => {
     const hosts = [member('one', '10.0.0.11'), member('two', '10.0.0.12')]
     expect(
       said(buildInput({ hosts, spec: buildSpec({ network: { node: '192.168.0.0/24' } }), previous: first })),
@@ -147,7 +147,7 @@ describe('a cluster that exists', () => {
     ])
   })
 
-  it('of which nothing was begun may be chosen anew', () => {
+  it('chooses roles again if nothing has been installed yet', () => {
     const better = buildHost({ name: 'best', ip: '10.0.0.30', measured: { memoryMb: 999_999 } })
     const result = buildInput({
       hosts: [one, two, better],
@@ -158,7 +158,7 @@ describe('a cluster that exists', () => {
     expect(result.settled.seed).toBe(hostIdOf('best'))
   })
 
-  it('keeps its seed though that was reinstalled, while another host has run in it', () => {
+  it('keeps a reinstalled first server if another host has run in the cluster', () => {
     const result = buildInput({
       hosts: [buildHost({ name: 'one', facts: BARE }), member('two', '10.0.0.12')],
       previous: first,

@@ -23,7 +23,7 @@ const found = (...given: Parameters<typeof settledOn>): readonly string[] =>
     .findings.filter(({ said }) => said.code.includes('vpn'))
     .map(({ said }) => render(said))
 
-it("opens the port of the nodes' VPN, and knows nodes on the tunnel alone", () => {
+it("opens the port of the nodes' VPN, and trusts node traffic only on the tunnel", () => {
   const given = [
     { iface: 'wg0', port: 51_000 },
     { network: { node: 'wg0' }, firewall },
@@ -44,11 +44,11 @@ it.each<[Vpn, Patch, RegExp]>([
     { network: { flannel: 'wireguard-native' } },
     /which the pod network .* needs/,
   ],
-])('says what stands against %j', (vpn, patch, words) => {
+])('reports a conflict with the VPN %j', (vpn, patch, words) => {
   expect(found(vpn, patch)).toEqual([expect.stringMatching(words)])
 })
 
-it('refuses a node address that Tailscale takes for its own', () => {
+it("rejects a node address in Tailscale's range on another interface", () => {
   const tailscale = { iface: 'tailscale0', port: 41_641 }
   expect(found(tailscale, { network: {} }, '100.70.0.5')).toEqual([
     expect.stringContaining('drops what comes from'),

@@ -6,12 +6,12 @@ const clock = (offset: number) =>
   ({ level: 'fatal', said: say('finding.clock', { host: 'one', offset }), on: [] }) as const
 const plan = { actions: [], waits: [], findings: [clock(400_000), { ...clock(1), level: 'note' }] } as const
 
-it('a fatal finding is waited for, since one moment on, however its figures change', () => {
+it('waits on a fatal finding, with the same wait key when its numbers change', () => {
   const { waits } = withFindings(plan)
   expect(waits.map(({ reason, limit }) => [reason.code, limit])).toEqual([['finding.clock', 120_000]])
   expect(waits.every(isFinding)).toBe(true)
   expect(withFindings({ ...plan, findings: [clock(400_001)] }).waits[0]?.key).toBe(waits[0]?.key)
 })
 
-it('others are not', () =>
+it('adds no wait for a non-fatal finding', () =>
   expect(withFindings({ ...plan, findings: plan.findings.slice(1) }).waits).toEqual([]))

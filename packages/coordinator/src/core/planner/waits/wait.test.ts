@@ -11,7 +11,7 @@ describe('waits', () => {
   const { waits } = planCluster(buildInput({ hosts: [buildHost({ name: 'one' })] }).input)
   const [first] = waits
 
-  it('all have a limit, something that ends them, and hosts', () => {
+  it('gives every wait a time limit, an end condition and hosts', () => {
     for (const wait of waits) {
       expect(wait.limit).toBeGreaterThan(0)
       expect(wait.on.length).toBeGreaterThan(0)
@@ -19,7 +19,7 @@ describe('waits', () => {
     }
   })
 
-  it('take the place of actions on a host of which there are two, and of no others; the forecast goes on past it', () => {
+  it("replaces only a cloned host's actions with a wait, and predicts the plan beyond it", () => {
     const { input } = buildInput({
       hosts: [
         buildHost({ name: 'one' }),
@@ -44,7 +44,7 @@ describe('waits', () => {
     expect(findings.map(({ said }) => said.code)).toEqual(['finding.clone'])
   })
 
-  it('for an order say whether its host still works on it, or has fallen silent', () => {
+  it('says whether an order is still running or its host became unreachable', () => {
     const host = buildHost({ name: 'one' })
     const order = { key: `k3s.start@${hostIdOf('one')}`, host: hostIdOf('one') } as OpenOrder
     const said = (online: boolean) => {
@@ -57,7 +57,7 @@ describe('waits', () => {
     ])
   })
 
-  it('expire after their limit, not before, and never if nobody noted since when', () => {
+  it('expires a wait only after its limit, and never without a start time', () => {
     const { key = '', limit = 0 } = first ?? {}
     expect(expiredWaits(waits, { [key]: 10 }, 10 + limit)).toEqual([])
     expect(expiredWaits(waits, { [key]: 10 }, 11 + limit).map((wait) => wait.key)).toEqual([key])

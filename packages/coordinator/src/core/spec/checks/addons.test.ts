@@ -8,7 +8,7 @@ const withAddons = (...addons: readonly string[]): string =>
   `${GOOD}addons:\n${addons.map((one) => `  - ${one}\n`).join('')}`
 const manifest = (text: string): string => `name: apps\n    manifest: |\n${text.replaceAll(/^/gm, '      ')}`
 
-it('takes objects as they are written for kubectl', () => {
+it('accepts manifests as written for kubectl', () => {
   const text = `---\n# one\n${POD}\n---\n---\napiVersion: v1\nkind: List\nitems:\n  - ${POD}`
   expect(faultsOf(withAddons(manifest(text)))).toEqual([])
   expect(parseSpec(withAddons(manifest(POD))).spec?.addons).toEqual([{ name: 'apps', manifest: `${POD}\n` }])
@@ -76,16 +76,16 @@ it.each([
     [manifest('{ apiVersion: v1, kind: Secret, metadata: { name: db }, stringData: { a: b } }')],
     "11:5 addons.0.manifest: secrets don't belong in a spec: create Secret db with kubectl, and leave it out here",
   ],
-])('refuses %s', (_what, addons, fault) => {
+])('rejects an add-on with %s', (_what, addons, fault) => {
   expect(faultsOf(withAddons(...addons)).join('\n')).toMatch(fault)
 })
 
-it('refuses what would take long to read', () => {
+it('rejects a manifest that is nested too deeply to parse quickly', () => {
   const deep = Array.from({ length: 50 }, (_, depth) => `${' '.repeat(depth)}a:`).join('\n')
   expect(readObjects(`${POD}\n---\n${deep}`).fault).toBe('line 2: is nested too deeply')
 })
 
-it('takes those that it knows by a word, and names of Secrets in their values', () => {
+it('accepts built-in add-ons by name, and Secret names in their values', () => {
   const text = withAddons(
     'traefik',
     '{ name: metallb, pool: 10.0.0.100-10.0.0.150, values: { tls: { secretName: a } } }',
@@ -96,7 +96,7 @@ it('takes those that it knows by a word, and names of Secrets in their values', 
   ])
 })
 
-it('has the content of a file where it names one', () => {
+it('inlines the content of a manifest file that the spec names', () => {
   const text = withAddons('{ name: apps, manifest: apps.yaml }')
   expect(parseSpec(text, null, { 'apps.yaml': POD }).spec?.addons).toEqual([{ name: 'apps', manifest: POD }])
   expect(faultsOf(text).join()).toMatch("addons.0.manifest: names a file whose content isn't here")

@@ -10,7 +10,7 @@ const faults = (firewall: string, more = ''): readonly string[] =>
   )
 
 describe('a firewall in the spec', () => {
-  it('is read with its defaults', () => {
+  it('fills in the firewall defaults', () => {
     const { spec } = parseSpec(
       'cluster: home\nk3s: { version: v1.36.2+k3s1 }\nservers: { names: [one] }\nfirewall: { admins: [198.51.100.0/24, "2001:db8::/48"] }\n',
     )
@@ -58,9 +58,9 @@ describe('a firewall in the spec', () => {
       /^4 firewall\.expose\.0\.ports\.0: must be a port from 1 to 65535, a range such as 8000-8100, or one of the names ingress, /,
     ],
     ['{ admins: [198.51.100.0/24], window: 5 }', /^4 firewall\.window: /],
-  ])('%s is refused', (text, expected) => expect(faults(text).join('\n')).toMatch(expected))
+  ])('rejects the firewall %s', (text, expected) => expect(faults(text).join('\n')).toMatch(expected))
 
-  it('does not go with a pod network that is not wrapped', () => {
+  it('rejects a firewall with an unencapsulated pod network', () => {
     expect(faults('{ admins: [198.51.100.0/24] }', 'options: { flannel-backend: host-gw }\n')).toEqual([
       expect.stringMatching(/^5 options\.flannel-backend: can't be used with firewall/),
     ])
@@ -69,7 +69,7 @@ describe('a firewall in the spec', () => {
     ])
   })
 
-  it('does not open the range of NodePorts to anyone where the pod network lies in it', () => {
+  it("rejects opening NodePorts to anyone when the range includes the pod network's port", () => {
     expect(
       faults(
         '{ admins: [198.51.100.0/24], nodePorts: anyone }',
@@ -84,7 +84,7 @@ describe('a firewall in the spec', () => {
     ).toEqual([])
   })
 
-  it('may open 6443, and internal ports to those who are no strangers', () => {
+  it('allows opening 6443 to anyone, and internal ports to admins', () => {
     expect(
       faults(
         '{ admins: [0.0.0.0/0], expose: [{ ports: [6443], to: anyone }, { ports: [10250], to: admins }] }',

@@ -1,7 +1,7 @@
 import { faultsOf, replaced } from '@drover/test/kit/builders/spec-faults.ts'
 import { describe, expect, it } from 'vitest'
 
-describe('hosts', () => {
+describe('host selection in a spec', () => {
   it.each([
     ['zero servers', replaced('count: 1', 'count: 0'), '4:12 servers.count: must be 1 or more'],
     [
@@ -44,9 +44,9 @@ describe('hosts', () => {
       replaced('count: 1', 'names: [One]'),
       '4:20 servers.names.0: must be lower-case letters, digits and dashes, with no dash at either end, 63 characters at most',
     ],
-  ])('%s', (_what, text, fault) => expect(faultsOf(text)).toContain(fault))
+  ])('rejects %s', (_what, text, fault) => expect(faultsOf(text)).toContain(fault))
 
-  it('a host that is server and agent', () => {
+  it('rejects a host named as both server and agent', () => {
     const text = replaced('{ count: 1, spread: site }', '{ names: [one] }').replace(
       '{ select: { role: worker } }',
       '{ names: [two, one] }',

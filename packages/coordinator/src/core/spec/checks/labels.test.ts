@@ -32,7 +32,7 @@ describe('labels and taints', () => {
       'servers.taints.1: is listed twice',
     ],
     ['an effect that is none', 'taints: [{ key: a, effect: Never }]', 'servers.taints.0.effect'],
-  ])('%s', (_what, text, part) => expect(faultsOf(servers(text)).join('\n')).toContain(part))
+  ])('rejects a label or taint with %s', (_what, text, part) => expect(faultsOf(servers(text)).join('\n')).toContain(part))
 
-  it('an empty value is a value', () => expect(faultsOf(servers('labels: { a: "" }'))).toEqual([]))
+  it('accepts an empty label value', () => expect(faultsOf(servers('labels: { a: "" }'))).toEqual([]))
 })

@@ -2,7 +2,7 @@ import { faultsOf, replaced, withLine } from '@drover/test/kit/builders/spec-fau
 import { describe, expect, it } from 'vitest'
 
 describe('names', () => {
-  it.each(['..', '-x', 'ünï', 'x'.repeat(300), 'local', 'Prod'])('the cluster is not called %s', (name) => {
+  it.each(['..', '-x', 'ünï', 'x'.repeat(300), 'local', 'Prod'])('rejects the cluster name %s', (name) => {
     expect(faultsOf(replaced('prod', `"${name}"`))[0]).toMatch(/^1:1 cluster: /)
   })
 
@@ -19,13 +19,13 @@ describe('names', () => {
     ['"https://10.0.0.11"', 'must be a hostname or an address, without scheme and port'],
     ['"user@10.0.0.11"', 'must be a hostname or an address, without scheme and port'],
     ['"file:/etc/passwd"', 'must be a hostname or an address, without scheme and port'],
-  ])('the API endpoint is not %s', (endpoint, reason) => {
+  ])('rejects the API endpoint %s', (endpoint, reason) => {
     expect(faultsOf(replaced('apiEndpoint: 10.0.0.11', `apiEndpoint: ${endpoint}`))).toEqual([
       `7:1 apiEndpoint: ${reason}`,
     ])
   })
 
-  it('a name of the certificate is checked too', () => {
+  it('also validates the names in tlsSans', () => {
     expect(faultsOf(withLine('tlsSans: [ok.example.org, localhost]'))).toEqual([
       '9:27 tlsSans.1: means a different machine on every machine',
     ])

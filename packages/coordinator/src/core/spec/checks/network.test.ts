@@ -46,9 +46,9 @@ describe('networks', () => {
       '{ node: "fd00::/64" }',
       '6:12 network.node: is IPv6, but network.pods is IPv4; for nodes of IPv6 set network.pods to fd42::/48 and network.services to fd43::/112',
     ],
-  ])('%s', (_what, text, fault) => expect(faultsOf(network(text))).toContain(fault))
+  ])('rejects an invalid network: %s', (_what, text, fault) => expect(faultsOf(network(text))).toContain(fault))
 
-  it('takes a cluster of IPv6', () => {
+  it('accepts an IPv6 cluster', () => {
     expect(
       faultsOf(
         network('{ node: "fd01::/64", pods: "fd02::/48", services: "fd03::/112" }').replace(
@@ -68,7 +68,7 @@ describe('networks', () => {
       '[10.43.0.10, 10.44.0.10]',
       ['8:12 options.cluster-dns: must be an address within network.services 10.43.0.0/16'],
     ],
-  ])('cluster-dns %s lies in the services or not', (dns, faults) => {
+  ])('checks that cluster-dns %s is inside the service CIDR', (dns, faults) => {
     expect(faultsOf(replaced('disable: [traefik]', `cluster-dns: ${dns}`))).toEqual(faults)
   })
 })

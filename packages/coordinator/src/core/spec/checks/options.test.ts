@@ -101,7 +101,7 @@ describe('options', () => {
       'serverOptions: { disable-apiserver-lb: true }',
       '8:18 serverOptions.disable-apiserver-lb: is an option for agents: move it to agentOptions',
     ],
-  ])('%s', (_what, text, fault) => expect(faultsOf(options(text))).toContain(fault))
+  ])('rejects an invalid option: %s', (_what, text, fault) => expect(faultsOf(options(text))).toContain(fault))
 
   it.each([
     'anonymous-auth=true',
@@ -113,7 +113,7 @@ describe('options', () => {
     'audit-log-path=/var/lib/rancher/k3s/server/../../../../etc/shadow',
     'profiling=true',
     'constructor=1',
-  ])('kube-apiserver-arg %s is not let through', (word) => {
+  ])('rejects kube-apiserver-arg %s', (word) => {
     expect(faultsOf(options(`options: { kube-apiserver-arg: ["${word}"] }`))[0]).toMatch(
       /^8:33 options\.kube-apiserver-arg\.0: .*isn't allowed/,
     )
@@ -137,7 +137,7 @@ describe('options', () => {
       'InPlacePodVerticalScaling=false',
       "InPlacePodVerticalScaling can't be turned off since Kubernetes v1.35: k3s wouldn't start",
     ],
-  ])('k3s %s takes the gates %s or says why not', (version, gates, reason) => {
+  ])('on k3s %s, accepts the feature gates %s unless one is locked', (version, gates, reason) => {
     const text = options(`options: { kubelet-arg: ["feature-gates=${gates}"] }`).replace(
       'v1.36.2+k3s1',
       version,
@@ -149,18 +149,18 @@ describe('options', () => {
     'enable-admission-plugins=NodeRestriction,EventRateLimit',
     'audit-log-maxage=30',
     'audit-log-path=/var/lib/rancher/k3s/server/logs/audit.log',
-  ])('kube-apiserver-arg %s is let through', (word) =>
+  ])('accepts kube-apiserver-arg %s', (word) =>
     expect(faultsOf(options(`options: { kube-apiserver-arg: ["${word}"] }`))).toEqual([]),
   )
 
-  it('one word may stand for a list', () => {
+  it('accepts a single value for a list option', () => {
     expect(faultsOf(options('options: { disable: traefik, kubelet-arg: max-pods=64 }'))).toEqual([])
     expect(faultsOf(options('options: { disable: traefic }'))).toEqual([
       '8:12 options.disable: must be one of traefik, servicelb, coredns, local-storage, metrics-server, runtimes: type disable: [traefik]',
     ])
   })
 
-  it('names the nearest key', () => {
+  it('suggests the closest valid key', () => {
     expect(parseSpec(options('options: { flanel-backend: vxlan }')).faults[0]?.nearest).toBe(
       'flannel-backend',
     )
@@ -174,7 +174,7 @@ describe('options', () => {
     ])
   })
 
-  it('no value at all counts as left out', () => {
+  it('treats a null option as omitted, and rejects a nested list', () => {
     expect(parseSpec(options('options: { v: null }')).spec?.options).toEqual({})
     expect(faultsOf(options('options: { disable: [[traefik]] }'))).toEqual([
       '8:22 options.disable.0: must be one word',
@@ -186,6 +186,6 @@ it.each([
   ['30000-32767', 0],
   ['32767-30000', 1],
   ['30000-70000', 1],
-])('service-node-port-range %s is a range or not', (range, faults) => {
+])('validates service-node-port-range %s', (range, faults) => {
   expect(faultsOf(replaced('disable: [traefik]', `service-node-port-range: ${range}`))).toHaveLength(faults)
 })

@@ -9,8 +9,8 @@ const faultsOf = (snapshots: string): readonly string[] =>
 const CRON =
   'must be a cron expression with five fields, using numbers, ranges, lists and steps, and either a day of the month or a weekday, not both'
 
-describe('snapshots of a spec', () => {
-  it('are on from the first minute, and can be said in part or switched off', () => {
+describe('snapshots in a spec', () => {
+  it('enables snapshots by default, and accepts partial settings or false', () => {
     const of = (text: string): unknown =>
       parseSpec(`cluster: prod\nk3s: { version: v1.36.2+k3s1 }\nservers: {}\n${text}\n`).spec?.snapshots
     expect(of('')).toEqual({ schedule: '0 */6 * * *', timeZone: 'UTC', keep: 8 })
@@ -38,7 +38,7 @@ describe('snapshots of a spec', () => {
     ['snapshots: { shedule: "0 0 * * *" }', '4 snapshots.shedule: is unknown here (schedule)'],
     ['snapshots: { keep: 0 }', '4 snapshots.keep: must be 1 or more'],
     ['snapshots: 6h', '4 snapshots: must be false, or have schedule, timeZone and keep'],
-  ])('%s is said to be wrong', (text, fault) => {
+  ])('rejects %s', (text, fault) => {
     expect(faultsOf(text)).toEqual([fault])
   })
 })

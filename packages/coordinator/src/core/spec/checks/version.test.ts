@@ -16,13 +16,13 @@ describe('versions', () => {
       'opens the read-only kubelet port 10255 to anyone (CVE-2025-46599); use v1.32.4+k3s1 or later',
     ],
     ['v1.29.1+k3s2', 'is older than v1.32.4+k3s1, the oldest version that Drover installs'],
-  ])('%s is refused', (version, reason) => {
+  ])('rejects the k3s version %s', (version, reason) => {
     expect(faultsOf(replaced('v1.36.2+k3s1', version))).toContain(`2:8 k3s.version: ${reason}`)
   })
 
-  it('missing', () =>
+  it('reports a missing k3s version', () =>
     expect(faultsOf(replaced('version: v1.36.2+k3s1, ', ''))).toEqual([
       '2:1 k3s.version: is missing: add version: stable',
     ]))
-  it('v1.32.4 is taken', () => expect(faultsOf(replaced('v1.36.2+k3s1', 'v1.32.4+k3s1'))).toEqual([]))
+  it('accepts v1.32.4, the oldest supported version', () => expect(faultsOf(replaced('v1.36.2+k3s1', 'v1.32.4+k3s1'))).toEqual([]))
 })

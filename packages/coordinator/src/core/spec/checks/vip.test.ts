@@ -6,14 +6,14 @@ const read = (vip: string, more = '') =>
 const faults = (vip: string, more?: string): readonly string[] =>
   read(vip, more).faults.map(({ line, path, reason }) => `${String(line)} ${path}: ${reason}`)
 
-it.each(['10.0.0.50', '10.0.0.50/24', '" 10.0.0.50/32"'])('%s is read as an address', (address) => {
+it.each(['10.0.0.50', '10.0.0.50/24', '" 10.0.0.50/32"'])('reads %s as the virtual IP', (address) => {
   expect(read(`{ address: ${address}, by: keepalived }`).spec?.vip).toEqual({
     address: '10.0.0.50',
     by: 'keepalived',
   })
 })
 
-it('an address alone is kept by kube-vip, whose name no add-on may have then', () => {
+it('defaults to kube-vip for a bare address, and then reserves that add-on name', () => {
   expect(read('10.0.0.50').spec?.vip).toEqual({ address: '10.0.0.50', by: 'kube-vip' })
   expect(faults('10.0.0.50', 'addons: [{ name: kube-vip, manifest: "kind: Pod" }]')).toContainEqual(
     expect.stringMatching(/^5 addons\.0\.name: is what vip installs/),
@@ -35,6 +35,6 @@ it.each([
     /doesn't work yet for a cluster with IPv6 addresses/,
   ],
   ['{ address: 10.0.0.50, by: vrrpd }', '', /^4 vip\.by: must be kube-vip or keepalived/],
-])('%s is refused with the reason', (vip, more, reason) => {
+])('rejects the virtual IP %s with a reason', (vip, more, reason) => {
   expect(faults(vip, more)).toEqual([expect.stringMatching(reason)])
 })

@@ -12,7 +12,7 @@ const read = (text: string): Accepted => {
 }
 const notesOf = (text: string): readonly string[] => read(text).notes.map(({ said }) => render(said))
 
-describe('what has one meaning', () => {
+describe('normalizeSpec', () => {
   it.each([
     ['v1.36.2+k3s1', '1.36.2+k3s1'],
     ['v1.36.2+k3s1', 'v1.36.2%2Bk3s1'],
@@ -28,7 +28,7 @@ describe('what has one meaning', () => {
     ['10.0.0.0/24', '"10.0.0.11 / 255.255.255.0"'],
     ['datastore: sqlite', 'datastore: SQLite'],
     ['[traefik]', 'Traefik'],
-  ])('%s may be written %s', (right, typed) => {
+  ])('accepts %s written as %s', (right, typed) => {
     expect(read(replaced(right, typed)).spec).toEqual({
       ...read(GOOD).spec,
       ...(typed === 'Traefik' ? { options: { disable: 'traefik' } } : {}),
@@ -48,16 +48,16 @@ describe('what has one meaning', () => {
         taints: [{ key: 'node-role.kubernetes.io/control-plane', value: '', effect: 'NoSchedule' }],
       },
     ],
-  ])('servers: %s may be %s', (right, typed, servers) => {
+  ])('accepts the servers field %s replaced by %s', (right, typed, servers) => {
     expect(read(replaced(right, typed)).spec.servers).toEqual(servers)
   })
 
-  it('several names are so many servers', () => {
+  it('reads comma-separated names as a list of servers', () => {
     const text = replaced('{ count: 1, spread: site }', 'node-1, node-2, node-3').replace('sqlite', 'etcd')
     expect(read(text).spec.servers.names).toEqual(['node-1', 'node-2', 'node-3'])
   })
 
-  it('options have the kind that k3s takes', () => {
+  it('converts option values to the types that k3s expects', () => {
     const text = replaced(
       '{ disable: [traefik] }',
       '{ disable: "traefik, servicelb", debug: yes, v: "3", write-kubeconfig-mode: 0600 }',
@@ -70,12 +70,12 @@ describe('what has one meaning', () => {
     })
   })
 
-  it('a single address is a network of admins', () => {
+  it('accepts a single address as an admin network', () => {
     const { firewall } = read(`${GOOD}firewall: { admins: 203.0.113.7, ssh: "22" }\n`).spec
     expect([firewall?.admins, firewall?.ssh]).toEqual([['203.0.113.7/32'], [22]])
   })
 
-  it('the plan says what was understood', () => {
+  it('adds a note to the plan for each normalized field', () => {
     expect(notesOf(GOOD)).toEqual([])
     expect(notesOf(replaced('10.0.0.0/24', '10.0.0.11/24').replace('v1.36.2+k3s1', '1.36.2+k3s1'))).toEqual([
       'line 2 of the spec: k3s.version 1.36.2+k3s1 is read as v1.36.2+k3s1',
@@ -86,7 +86,7 @@ describe('what has one meaning', () => {
     ])
   })
 
-  it('what is right stays as it is, beside what is read as meant', () => {
+  it('leaves valid fields unchanged while normalizing others', () => {
     const text = replaced('10.0.0.0/24', '10.0.0.0/24, pods: "FD00::/56", services: "FD01::/112"')
       .replace('10.0.0.0/24', '"FD02::/64"')
       .replace('10.0.0.11', '"FD02::1"')

@@ -22,20 +22,20 @@ const told = (
   return [chosen.version, `${level} ${render(said)}`]
 }
 
-describe('upstream', () => {
+describe('with upstream access', () => {
   it.each([
     ['stable', 'note k3s v1.36.2+k3s1, the release that k3s calls stable now'],
     ['latest', 'note k3s v1.36.2+k3s1, the newest release'],
     ['v1.36', 'note k3s v1.36.2+k3s1, the newest stable release of 1.36'],
     ['v1.36.2', 'note k3s v1.36.2+k3s1, the newest stable release of 1.36.2'],
-  ])('says what %s is', (word, sentence) => {
+  ])('resolves the alias %s from upstream', (word, sentence) => {
     expect(told(word, { upstream: says('v1.36.2+k3s1'), cached: ['v1.36.1+k3s1'] })).toEqual([
       'v1.36.2+k3s1',
       sentence,
     ])
   })
 
-  it('is asked only where its answer counts', () => {
+  it('queries upstream only when its answer is needed', () => {
     const asked: ReleaseAsked = {
       word: 'stable',
       typed: 'stable',
@@ -55,17 +55,17 @@ describe('upstream', () => {
   })
 })
 
-describe('what was approved', () => {
+describe('with an approved release', () => {
   const approved = 'v1.36.2+k3s1'
 
-  it('stays, whatever there is now', () => {
+  it('keeps the approved release even when a newer one exists', () => {
     expect(told('stable', { approved, cached: ['v1.37.0+k3s1'] })).toEqual([
       approved,
       'note k3s v1.36.2+k3s1, as approved for stable; drover plan --upgrade looks for a newer release',
     ])
   })
 
-  it('gives way to a newer one that was asked for, never to an older one', () => {
+  it('moves to a newer release on request, but never to an older one', () => {
     const upgrade = true
     expect(told('stable', { approved, upgrade, upstream: says('v1.36.3+k3s1') })[0]).toBe('v1.36.3+k3s1')
     expect(told('stable', { approved, upgrade, upstream: says('v1.36.1+k3s1') })).toEqual([
@@ -80,7 +80,7 @@ describe('what was approved', () => {
   })
 })
 
-describe('without access', () => {
+describe('without upstream access', () => {
   const cached = ['v1.35.9+k3s1', 'v1.36.10+k3s1', 'v1.36.9+k3s2', 'v1.36.1+k3s1', 'v1.36.1+k3s3']
 
   it.each([
@@ -88,7 +88,7 @@ describe('without access', () => {
     ['stable', 'v1.36.10+k3s1'],
     ['v1.35', 'v1.35.9+k3s1'],
     ['v1.36.1', 'v1.36.1+k3s3'],
-  ])('%s is the newest in the cache', (word, version) => {
+  ])('resolves %s to the newest matching release in the cache', (word, version) => {
     expect(told(word, { upstream: silent, cached })).toEqual([
       version,
       `asks k3s ${version}, the newest in the coordinator's cache: what ${word} means now can't be looked up (${URL}: no answer within 3 s)`,
@@ -99,7 +99,7 @@ describe('without access', () => {
     ])
   })
 
-  it('and without such a release in the cache it says what there is', () => {
+  it('lists what is available when the cache has no matching release', () => {
     expect(told('v1.34', { upstream: silent, cached })).toEqual([
       null,
       `can't be looked up (${URL}: no answer within 3 s), and the coordinator's cache has no k3s 1.34 (the newest there is v1.36.10+k3s1). Type a complete release tag such as v1.36.2+k3s1`,
@@ -117,7 +117,7 @@ describe('without access', () => {
   })
 })
 
-it('no word goes with files that belong to one release', () => {
+it('rejects a version alias when the spec pins file hashes', () => {
   expect(told('stable', { approved: 'v1.36.2+k3s1' }, { isPinned: true })).toEqual([
     null,
     'must be a complete release tag such as v1.36.2+k3s1, because k3s.sha256 and k3s.images belong to one release',

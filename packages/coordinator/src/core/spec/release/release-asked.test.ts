@@ -8,7 +8,7 @@ const askedIn = (text: string): unknown => {
 }
 const version = (typed: string): string => replaced('v1.36.2+k3s1', typed)
 
-describe('the word for a release', () => {
+describe('version aliases', () => {
   it.each([
     ['latest', 'latest'],
     ['Stable', 'stable'],
@@ -19,7 +19,7 @@ describe('the word for a release', () => {
     ['1.36.2', 'v1.36.2'],
     ['v1.36.2', 'v1.36.2'],
     ['https://update.k3s.io/v1-release/channels/stable', 'stable'],
-  ])('%s is %s', (typed, word) => {
+  ])('normalizes %s to %s', (typed, word) => {
     expect(askedIn(version(typed))).toEqual({
       word,
       typed,
@@ -29,13 +29,13 @@ describe('the word for a release', () => {
     })
   })
 
-  it('none is in a release tag, nor in what has no meaning', () => {
+  it('finds no alias in a release tag or an unrecognized version', () => {
     expect(askedIn(GOOD)).toBeNull()
     for (const typed of ['newest', 'testing', '1', '36', 'v1.36.2.1', '[stable]', '{ a: stable }', 'stable!'])
       expect(askedIn(version(typed))).toBeUndefined()
   })
 
-  it('says what else the choice depends on', () => {
+  it('includes the origin and whether hashes are pinned', () => {
     const text = version('stable').replace('release', 'cache')
     expect(askedIn(text)).toMatchObject({ origin: 'cache', isPinned: false })
     expect(
@@ -44,10 +44,10 @@ describe('the word for a release', () => {
   })
 })
 
-describe('a spec with the release that was chosen', () => {
+describe('a spec with a resolved version alias', () => {
   const note = { level: 'note', said: { code: 'spec.release.latest', args: {} }, on: [] } as const
 
-  it('has its tag, remembers the word and tells the choice first', () => {
+  it('uses the release tag, remembers the alias and notes the choice first', () => {
     const release = { word: 'latest', version: 'v1.36.9+k3s1', note }
     const parsed = parseSpec(version('latest').replace('count: 1', 'count: "1"'), release)
     expect(parsed).toMatchObject({
@@ -62,12 +62,12 @@ describe('a spec with the release that was chosen', () => {
     })
   })
 
-  it('is judged by that release', () => {
+  it('validates the spec against the resolved release', () => {
     const { faults } = parseSpec(version('1.29'), { word: 'v1.29', version: 'v1.29.9+k3s1', note })
     expect(faults.map(({ reason }) => reason)).toEqual([expect.stringMatching(/^is older than v1\.32\.4/)])
   })
 
-  it('says why there is none, beside all else that is wrong', () => {
+  it('reports an unresolved alias together with the other errors', () => {
     const text = version('latest').replace('disable', 'disabel')
     const { faults } = parseSpec(text, { word: 'latest', version: null, reason: 'nobody knows' })
     expect(faults.map(({ line, path, value }) => [line, path, value])).toEqual([

@@ -161,8 +161,8 @@ const FAILING: Readonly<Record<CheckCode, Given & { readonly level: string; read
   },
 }
 
-describe('a host that fails', () => {
-  it.each(Object.keys(CHECKS) as CheckCode[])('%s is told so, with nothing left to fill in', (code) => {
+describe('failing host checks', () => {
+  it.each(Object.keys(CHECKS) as CheckCode[])('reports %s with every placeholder filled in', (code) => {
     const { level, is, ...given } = FAILING[code]
     const [fault] = faultsOf(code, given) ?? []
     const texts = explainCheck(code, fault?.said.args ?? {})
@@ -171,17 +171,17 @@ describe('a host that fails', () => {
   })
 })
 
-it('nothing speaks against an ordinary host, also where its Drover agent is too old to tell', () =>
+it('finds no faults on an ordinary host, even if its Drover agent is too old to report', () =>
   expect(results({}).flatMap(({ faults }) => faults ?? [])).toEqual([]))
 
-it('what Drover fixes itself names a step that there is', () =>
+it('names an existing step for every problem that Drover fixes itself', () =>
   expect(
     Object.values<CheckText>(CHECKS).flatMap(({ step }) =>
       step === undefined || isStepKind(step) ? [] : [step],
     ),
   ).toEqual([]))
 
-describe('what a host has is no matter', () => {
+describe('harmless host conditions', () => {
   it.each<[string, CheckCode, Given]>([
     [
       'a kernel with the newer tables of iptables alone',
@@ -218,7 +218,7 @@ describe('what a host has is no matter', () => {
       'finding.selinux',
       { traits: { selinux: { enforcing: true, policy: true } } },
     ],
-  ])('%s', (_what, code, given) => expect(faultsOf(code, given)).toEqual([]))
+  ])('accepts %s', (_what, code, given) => expect(faultsOf(code, given)).toEqual([]))
 })
 
 describe('cgroup controllers', () => {
@@ -227,7 +227,7 @@ describe('cgroup controllers', () => {
     return faultsOf('finding.controllers', { traits })?.[0]?.said.args['command']
   }
 
-  it('are turned on where this host has its command line', () => {
+  it("suggests the command that fits the host's boot loader", () => {
     expect(commandFor('/boot/firmware/cmdline.txt')).toBe(
       "sudo sed -i '1 s/$/ cgroup_memory=1 cgroup_enable=memory/' /boot/firmware/cmdline.txt",
     )
@@ -236,7 +236,7 @@ describe('cgroup controllers', () => {
     )
   })
 
-  it('are no matter where all are on, and unknown where the host has not told', () => {
+  it("passes when all controllers are enabled, and is unknown when the host hasn't reported", () => {
     const all = { controllers: ['cpuset', 'cpu', 'io', 'memory', 'pids'] }
     expect(faultsOf('finding.controllers', { traits: all })).toEqual([])
     expect(faultsOf('finding.controllers', {})).toBeNull()

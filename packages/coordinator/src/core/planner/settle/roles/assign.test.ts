@@ -17,15 +17,15 @@ const said = ({ findings }: SettleResult): readonly string[] =>
 const rolesOf = ({ settled }: SettleResult, names: readonly string[]): readonly (string | undefined)[] =>
   names.map((name) => settled.roles[hostIdOf(name)])
 
-describe('roles', () => {
-  it('from names and labels, frozen input and all', () => {
+describe('assignRoles', () => {
+  it('assigns roles from names and labels without mutating the input', () => {
     const result = buildInput({ hosts: freeze([one, two]), spec: freeze(buildSpec()) })
     expect(result.findings).toEqual([])
     expect(rolesOf(result, ['one', 'two'])).toEqual(['server', 'agent'])
     expect(result.settled.seed).toBe(hostIdOf('one'))
   })
 
-  it('a host that is not there is said', () => {
+  it("reports a named host that doesn't exist", () => {
     const result = buildInput({ hosts: [one], spec: buildSpec({ servers: { names: ['nobody'] } }) })
     expect(said(result)).toEqual(['fatal there is no host called nobody'])
   })
@@ -39,13 +39,13 @@ describe('roles', () => {
   })
   const serverOnly = buildHost({ name: 'two', ip: '10.0.0.12', labels: worker, mayBe: 'server' })
 
-  it('a host is taken only for what its join token lets it be', () => {
+  it('gives a host only a role that its join token allows', () => {
     const result = buildInput({ hosts: [agentOnly, serverOnly], spec: ungraded })
     expect(rolesOf(result, ['big', 'two'])).toEqual(['agent', 'server'])
     expect([said(result), result.runnersUp]).toEqual([[], []])
   })
 
-  it('that a selector means a host for what it may not be is said', () => {
+  it('notes a selected host whose join token forbids the role', () => {
     const result = buildInput({ hosts: [one, agentOnly, serverOnly], spec: buildSpec() })
     expect(rolesOf(result, ['one', 'big', 'two'])).toEqual(['server', 'agent', undefined])
     expect(said(result)).toEqual(['note the install line of two only allows the role server, not agent'])
@@ -59,7 +59,7 @@ describe('roles', () => {
     ])
   })
 
-  it('a host that is named for what it may not be is fatal, unless it already is that', () => {
+  it('rejects a named host whose join token forbids the role, unless it already has that role', () => {
     const spec = buildSpec({ servers: { names: ['big'] }, agents: { names: ['two'] } })
     const result = buildInput({ hosts: [agentOnly, serverOnly], spec })
     expect(result.settled.roles).toEqual({})
@@ -84,7 +84,7 @@ describe('roles', () => {
     ['more memory', { measured: { memoryMb: 32_768 } }],
     ['more CPUs', { measured: { cpus: 16 } }],
     ['a quicker disk than one that is slow', {}],
-  ])('by hardware: %s', (what, better) => {
+  ])('prefers the server with %s', (what, better) => {
     const rest = what.startsWith('a quicker') ? { measured: { fsyncP99Us: 90_000, memoryMb: 64_000 } } : {}
     const result = buildInput({
       hosts: [buildHost({ name: 'aaa', ...rest }), buildHost({ name: 'bbb', ip: '10.0.0.12', ...better })],
@@ -94,7 +94,7 @@ describe('roles', () => {
     expect(result.runnersUp.map(render)).toEqual([expect.stringMatching(/^aaa wasn't chosen as a server: /)])
   })
 
-  it('a disk that was not measured comes after a quick one and before a slow one', () => {
+  it('ranks an unmeasured disk below a fast one and above a slow one', () => {
     const unmeasured = buildHost({ name: 'bbb', ip: '10.0.0.12', measured: { fsyncP99Us: null } })
     const slow = buildHost({ name: 'aaa', measured: { fsyncP99Us: 50_000 } })
     expect(rolesOf(buildInput({ hosts: [slow, unmeasured], spec: ungraded }), ['bbb'])).toEqual(['server'])
@@ -106,7 +106,7 @@ describe('roles', () => {
     ).toEqual(['server'])
   })
 
-  it('a host that is meant as an agent, or that could not be started, is chosen last', () => {
+  it("chooses a host last if it is selected as an agent or couldn't start k3s", () => {
     const big = buildHost({ name: 'big', labels: worker, measured: { memoryMb: 999_999 } })
     const taken = buildHost({
       name: 'taken',
@@ -119,12 +119,12 @@ describe('roles', () => {
     ).toEqual(['agent', undefined, 'server'])
   })
 
-  it('equal machines: the first by name, whatever order they came in', () => {
+  it('breaks ties between equal machines by name', () => {
     const pair = [buildHost({ name: 'bbb', ip: '10.0.0.12' }), buildHost({ name: 'aaa' })]
     expect(rolesOf(buildInput({ hosts: pair, spec: ungraded }), ['aaa'])).toEqual(['server'])
   })
 
-  it('servers are spread over failure domains', () => {
+  it('spreads servers across failure domains', () => {
     const at = (name: string, site: string, index: number): HostView =>
       buildHost({ name, ip: `10.0.0.${index}`, labels: { site } })
     const hosts = [
@@ -148,7 +148,7 @@ describe('roles', () => {
     expect(said(result)).toEqual([])
   })
 
-  it('a second server without an apiEndpoint is noted once: kubeconfigs name the first one alone', () => {
+  it('notes once that kubeconfigs point to one server when there are several and no apiEndpoint', () => {
     const spec = buildSpec({ servers: { names: ['one', 'two', 'three'] } })
     const hosts = ['one', 'two', 'three'].map((name, index) =>
       buildHost({ name, ip: `10.0.0.${String(11 + index)}` }),
@@ -180,7 +180,7 @@ describe('roles', () => {
       return [view.hosts[settled.seed]?.name, settled.incarnation, settled.apiEndpoint]
     }
 
-    it('leaves its place to the next one that votes, and the API endpoint with it', () => {
+    it("passes the first server's position and API endpoint to the next voter when it leaves", () => {
       const running = settledInput(input)
       expect(seedOf(running.view)).toEqual(['three', 1, '10.0.0.13'])
       expect(seedOf(withFacts(running, { [hostIdOf('three')]: { etcd: 'unhealthy' } }).view)).toEqual([
@@ -190,7 +190,7 @@ describe('roles', () => {
       ])
     })
 
-    it('stays where nobody votes who could take its place', () => {
+    it('keeps the first server when no other server is voting', () => {
       const silent = withFacts(settledInput(input), {
         [hostIdOf('three')]: { etcd: 'unhealthy' },
         [hostIdOf('two')]: { etcd: 'none' },
@@ -198,7 +198,7 @@ describe('roles', () => {
       expect(seedOf(silent.view)[0]).toBe('one')
     })
 
-    it('is never one that is no member any more', () => {
+    it('never keeps a first server that is no longer a member', () => {
       const view = {
         ...input.view,
         hosts: {
@@ -217,7 +217,7 @@ describe('roles', () => {
       expect([settled.seed, settled.incarnation]).toEqual([hostIdOf('four'), 2])
     })
 
-    it('is another one in the next incarnation where nothing was started', () => {
+    it('picks a new first server in a new incarnation if nothing has started', () => {
       const claim = { cluster: input.spec.cluster, incarnation: 1, seed: hostIdOf('one') }
       expect(
         seedOf(withFacts(input, { [hostIdOf('one')]: { claim }, [hostIdOf('two')]: { claim } }).view).slice(
@@ -228,7 +228,7 @@ describe('roles', () => {
     })
   })
 
-  it('an even number of servers is refused, unless the spec says why', () => {
+  it('rejects an even number of servers unless the spec gives a reason', () => {
     const names = ['one', 'two']
     const refusal =
       'with 2 servers the cluster can lose 0, no more than with 1, and 2 must agree on every write'
@@ -245,7 +245,7 @@ describe('roles', () => {
     ).toContain(`note ${refusal}; the reason in the spec: a third one comes`)
   })
 
-  it('a selector of servers', () => {
+  it('chooses servers by selector, and reports when too few hosts match', () => {
     const spec = buildSpec({ servers: { select: { role: 'server' } } })
     const result = buildInput({
       hosts: [one, buildHost({ name: 'three', ip: '10.0.0.13', labels: { role: 'server' } })],
@@ -263,7 +263,7 @@ describe('roles', () => {
     ])
   })
 
-  it('an empty selector means any host', () => {
+  it('treats an empty selector as matching any host', () => {
     const result = buildInput({
       hosts: [one, buildHost({ name: 'x', ip: '10.0.0.12' })],
       spec: buildSpec({ agents: { select: {} } }),
@@ -284,7 +284,7 @@ describe('roles', () => {
       { ...two, measured: { ...two.measured, seenAt: -900_001 } as never },
       "note two hasn't sent a recent inventory, so it isn't in this plan",
     ],
-  ])('a selector passes by a host that is %s', (_what, host, finding) => {
+  ])('skips a selected host that is %s', (_what, host, finding) => {
     const result = buildInput({ hosts: [one, host] })
     expect(rolesOf(result, ['two'])).toEqual([undefined])
     expect(said(result)).toEqual([finding])

@@ -16,7 +16,7 @@ const saidOf = (hosts: readonly HostView[], wanted = spec): readonly string[] =>
     .findings.filter(({ said }) => said.code === 'finding.no-server')
     .map(({ level, said }) => `${level} ${render(said)}`)
 
-it('too few servers: how many there are, and which came nearest', () => {
+it('reports how many servers were found and which hosts came closest', () => {
   const others = [
     buildHost({ name: 'far', state: 'suspended', mayBe: 'agent', labels: { role: 'worker' } }),
     buildHost({ name: 'a', state: 'pending', labels: server }),
@@ -32,18 +32,18 @@ it.each<[string, Partial<HostPatch>, string]>([
   ['another state', { state: 'revoked' }, 'revoked'],
   ['no such label', { labels: {} }, 'without the label role=server'],
   ['another role in its install line', { mayBe: 'agent' }, 'its install line only allows the role agent'],
-])('a host does not count with %s', (_what, patch, why) => {
+])("explains that a host doesn't qualify as a server because of %s", (_what, patch, why) => {
   expect(saidOf([buildHost({ name: 'x', labels: server, ...patch })])[0]).toMatch(`nearest: x (${why})`)
 })
 
-it('a host does not count without a recent inventory, nor as an agent of the cluster', () => {
+it("explains that a host without a recent inventory, or an agent, doesn't qualify", () => {
   const host = buildHost({ name: 'x', labels: server })
   expect(saidOf([unmeasured(host)])[0]).toMatch('x (no recent inventory yet)')
   expect(saidOf([unmeasured({ ...host, online: { value: false, seenAt: 0 } })])[0]).toMatch('x (silent)')
   expect(saidOf([host], { ...spec, agents: { names: ['x'] } })[0]).toMatch('x (an agent in this cluster)')
 })
 
-it('nothing is nearest where there are no other hosts, and nothing is said where there are enough', () => {
+it('lists no candidates without other hosts, and reports nothing when there are enough servers', () => {
   expect(saidOf([])[0]).toMatch('3 of 5 found (selector: role=server), and there are no other hosts')
   expect(saidOf([], buildSpec({ servers: { count: 3, select: server } }))).toEqual([])
 })
