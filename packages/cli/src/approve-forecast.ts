@@ -1,7 +1,7 @@
 import type { ForecastShown, RunShown } from '@drover/protocol'
 import type { Io } from './io.ts'
 
-/** Approves a forecast by the hash of what was shown. */
+/** Approves a plan. Sends the hash of the plan that the user saw, so that a changed plan is rejected. */
 export const approveForecast = async (io: Io, forecast: ForecastShown): Promise<RunShown> => {
   const run = await io.client().call('forecast.approve', {
     params: { id: forecast.id },

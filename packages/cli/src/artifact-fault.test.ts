@@ -3,7 +3,7 @@ import { gzipSync } from 'node:zlib'
 import { expect, it } from 'vitest'
 import { type ArtifactFile, artifactFault } from './artifact-fault.ts'
 
-/** The Node that runs this test is a real program for one of the two. */
+/** Uses the running Node binary as a real amd64 or arm64 executable. */
 const own = (): ArtifactFile => {
   const head = new Uint8Array(512)
   const file = openSync(process.execPath, 'r')

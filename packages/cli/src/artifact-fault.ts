@@ -1,4 +1,7 @@
-/** What `drover artifacts import` was told of a file, and the file's first bytes (512 suffice). */
+/**
+ * A file passed to `drover artifacts import`: its declared kind and architecture, and its first bytes (512
+ * are enough).
+ */
 export type ArtifactFile = {
   readonly kind: 'k3s' | 'images' | 'chart'
   readonly arch: 'amd64' | 'arm64'
@@ -14,7 +17,7 @@ const SCRIPT = [0x23, 0x21]
 const GZIP = [0x1f, 0x8b]
 const ELF_HEADER = 64
 
-/** The ends of names that k3s loads and a spec may name, and how such files begin. */
+/** File extensions of the image archives that k3s loads and a spec may list. Their magic bytes follow. */
 const ARCHIVE = /\.(?:tar|tar\.gz|tar\.zst)$/
 const ARCHIVE_HEADS: readonly (readonly [offset: number, bytes: readonly number[]])[] = [
   [257, [0x75, 0x73, 0x74, 0x61, 0x72]],
@@ -23,8 +26,8 @@ const ARCHIVE_HEADS: readonly (readonly [offset: number, bytes: readonly number[
 ]
 
 /**
- * Why a file cannot be what it is said to be, or null. Whoever imports a file settles its hash for the
- * clusters that name its version, so a slip of the hand is told before anything is sent.
+ * Returns the reason why a file doesn't match its declared kind or architecture, or null if it matches. An
+ * import fixes the hash for every cluster that uses that version, so mistakes are caught before the upload.
  */
 export const artifactFault = (file: ArtifactFile): string | null => {
   if (file.size === 0) return 'it is empty'

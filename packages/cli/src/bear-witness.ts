@@ -8,7 +8,10 @@ const answer = async (io: Io, run: string, { id, host, ip, ports }: DialShown): 
   await io.client().call('run.dialled', { params: { id: run }, body: { id, results } })
 }
 
-/** Dials what the run asks of this command, each question once, and tells what it reached. */
+/**
+ * Returns a function that runs the port probes a run requests from the CLI, each one once, and reports the
+ * results to the coordinator.
+ */
 export const createWitness = (io: Io): ((run: RunShown) => Promise<void>) => {
   const answered = new Set<string>()
   return async (run) => {

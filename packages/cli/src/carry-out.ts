@@ -5,16 +5,19 @@ import { follow } from './follow.ts'
 import type { Io } from './io.ts'
 import { type PlanDetail, showPlan } from './show-plan.ts'
 
-/** How a plan is approved: `yes` without asking; `wait` follows its run to the end also without a terminal. */
+/**
+ * Options for approving a plan. `yes` skips the prompt. `wait` follows the run to its end even without a
+ * terminal.
+ */
 export type Approving = PlanDetail & { readonly yes?: boolean; readonly wait?: boolean }
 
-/** The options that commands have for it. */
+/** The `--yes` and `--wait` flags, shared by all commands that approve a plan. */
 export const [YES, WAIT] = [
   ['--yes', 'approve without asking'],
   ['--wait', 'follow the run until it ends (the default on a terminal)'],
 ] as const
 
-/** Throws where a plan has errors. */
+/** Throws if the plan has a fatal finding. */
 export const refuseFatal = (forecast: ForecastShown): void => {
   if (forecast.findings.some((finding) => finding.level === 'fatal'))
     throw new CliError(3, 'the plan has errors; nothing was changed', {
@@ -22,7 +25,9 @@ export const refuseFatal = (forecast: ForecastShown): void => {
     })
 }
 
-/** Shows a plan, asks for approval, and follows its run; a plan that changes nothing is only shown. */
+/**
+ * Prints a plan, prompts for approval and follows the resulting run. A plan with no changes is only printed.
+ */
 export const carryOut = async (io: Io, forecast: ForecastShown, options: Approving): Promise<void> => {
   showPlan(io, forecast, options)
   refuseFatal(forecast)

@@ -28,29 +28,34 @@ import type { Profile } from './profile.ts'
 const LARGEST = 67_108_864
 const TIMEOUT = 30_000
 
-/** A file as a body; `size` in bytes. */
+/** A file to upload as the request body. `size` is in bytes. */
 export type FileBody = { readonly data: Readable; readonly size: number }
 
-/** What a route is given besides its name: nothing has to be where it needs neither places, query nor body. */
+/**
+ * The arguments after the route name. They are optional if the route needs no path parameters, query or body.
+ */
 export type Given<K extends RouteName> =
   { readonly query: object } extends RouteAsk<K> ? [] | [ask: RouteAsk<K>] : [ask: RouteAsk<K>]
 
-/** The coordinator's API as the CLI uses it: every route by its name. */
+/** A typed client for the coordinator's API. Routes are called by name. */
 export type Client = {
-  /** The answer, checked by the shape of its route. */
+  /** Calls a JSON route and validates the response against the route's schema. */
   readonly call: <K extends Exclude<JsonRoute, FileRoute>>(
     name: K,
     ...given: Given<K>
   ) => Promise<RouteAnswer<K>>
   readonly upload: <K extends FileRoute>(name: K, ask: RouteAsk<K>, file: FileBody) => Promise<RouteAnswer<K>>
-  /** An open answer, a file or server-sent events; the caller ends it. */
+  /** Opens a streaming response: a file or server-sent events. The caller must close it. */
   readonly open: <K extends Exclude<RouteName, JsonRoute>>(
     name: K,
     ...given: Given<K>
   ) => Promise<IncomingMessage>
 }
 
-/** How a client waits, and where it says so; `learned` keeps a profile whose coordinator has a new pin. */
+/**
+ * Callbacks that the client uses to sleep and to print that it is waiting. `onPinChange` saves the profile
+ * after the coordinator's TLS key has changed.
+ */
 export type Patience = {
   readonly err: (text: string) => void
   readonly sleep: (ms: number) => Promise<void>
@@ -58,8 +63,8 @@ export type Patience = {
 }
 
 /**
- * A client that talks only to the coordinator whose key the profile pins: before that is checked nothing is
- * sent. Where it is told to ask again within a minute it waits and does so, unless its body was a file.
+ * Creates a client that sends nothing until the server's key matches the pin in the profile. If it is rate
+ * limited with a Retry-After of up to a minute, it waits and retries, except for file uploads.
  */
 export const createClient = (given: Profile, patience: Patience): Client => {
   let profile = given
@@ -90,7 +95,7 @@ const sentTo = (name: RouteName, [ask = {}]: readonly RouteAsk<RouteName>[]): Se
   ...('body' in ask ? { payload: Buffer.from(JSON.stringify(ask.body)) } : {}),
 })
 
-/** An answer, read whole; `retryAfter` in seconds where it has one. */
+/** A fully read HTTP response. `retryAfter` is in seconds, or null without that header. */
 type Answer = { readonly status: number; readonly retryAfter: number | null; readonly text: string }
 
 const readAnswer = async (profile: Profile, answer: IncomingMessage): Promise<Answer> => {
@@ -105,7 +110,7 @@ const readAnswer = async (profile: Profile, answer: IncomingMessage): Promise<An
 const LONGEST_WAIT = 60
 const TRIES = 4
 
-/** Asks, and where the coordinator says «too many» asks again when it said, a few times at most. */
+/** Sends a request, and on HTTP 429 retries after the Retry-After delay, up to `MAX_ATTEMPTS` attempts. */
 const inTurn = async ({ err, sleep }: Patience, ask: () => Promise<Answer>): Promise<Answer> => {
   for (let tries = 1; ; tries += 1) {
     const answer = await ask()
@@ -158,7 +163,7 @@ const sendOn = (socket: TLSSocket, profile: Profile, sent: Sent): Promise<Incomi
   })
 }
 
-/** A connection through the proxy that the environment names, or null where none is on the way. */
+/** Opens a tunnel through the proxy set in the environment. Returns null if no proxy applies. */
 const tunnel = async (profile: Profile, url: URL): Promise<Socket | null> => {
   try {
     return await tunnelTo(url, proxiesIn(process.env), AbortSignal.timeout(TIMEOUT))
@@ -171,7 +176,9 @@ const tunnel = async (profile: Profile, url: URL): Promise<Socket | null> => {
   }
 }
 
-/** A connection to the coordinator of a profile, and the profile as it is from now on. */
+/**
+ * A verified connection to the coordinator, and the profile to use from now on (its pin may have changed).
+ */
 type Pinned = { readonly socket: TLSSocket; readonly known: Profile }
 
 const pinnedSocket = async (profile: Profile): Promise<Pinned> => {
@@ -190,7 +197,7 @@ const pinnedSocket = async (profile: Profile): Promise<Pinned> => {
   )
 }
 
-/** A TLS connection on which nothing has been said, to whoever answers. */
+/** Opens a TLS connection without verifying the peer or sending any data. */
 const connected = async (profile: Profile): Promise<TLSSocket> => {
   const url = new URL(profile.url)
   const through = await tunnel(profile, url)
@@ -258,7 +265,7 @@ const judge = <K extends JsonRoute>(name: K, answer: Answer): RouteAnswer<K> => 
   return parsed.data as RouteAnswer<K>
 }
 
-/** Codes that mean «not now, a person has to decide»: exit code 3. */
+/** Error codes that need a decision from the user. They result in exit code 3. */
 const REFUSED = new Set([
   'forecast.fatal',
   'forecast.stale',

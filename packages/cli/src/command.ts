@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
 import type { Io } from './io.ts'
 
-/** One verb of the CLI: adds itself to the program and talks through `io`. */
+/** A subcommand of the CLI. It registers itself with the program and does all I/O through `io`. */
 export type CliCommand = (program: Command, io: Io) => void

@@ -4,18 +4,21 @@ import type { Io } from './io.ts'
 type Opening = PortsShown['openings'][number]
 type Host = Topology['hosts'][number]
 
-/** One TCP port of one host: what the rules say of it, and what a connection from here found. */
+/**
+ * A TCP port of a host, with its state according to the firewall rules and the result of a connection from
+ * this machine.
+ */
 export type DialledPort = {
   readonly host: string
   readonly ip: string
   readonly port: number
   readonly for: string
   readonly declared: 'open' | 'closed'
-  /** reached: the host answered, and nothing listens there. */
+  /** `reached` means that the host responded but nothing listens on the port. */
   readonly measured: 'open' | 'reached' | 'silent' | 'unreachable'
 }
 
-/** Hosts of one role have the same rules: so many of each are dialled. */
+/** Hosts with the same role have the same firewall rules, so only this many per role are probed. */
 const OF_A_ROLE = 5
 const MEASURED = { open: 'open', refused: 'reached', timeout: 'silent', unreachable: 'unreachable' } as const
 
@@ -51,8 +54,8 @@ const dialHost = (
 }
 
 /**
- * Connects from this machine to each TCP port that is open to anybody; `asked`: those that are to this
- * machine.
+ * Connects from this machine to each TCP port that the firewall opens to any source. `asked` lists the ports
+ * that should be open to this machine.
  */
 export const dialPorts = (
   io: Io,
@@ -65,6 +68,6 @@ export const dialPorts = (
       .flatMap((host) => dialHost(io, host, { all, asked })),
   )
 
-/** True where a connection found something else than the rules say. */
+/** Returns true if the probe result doesn't match the firewall rules. */
 export const differs = ({ declared, measured }: DialledPort): boolean =>
   (declared === 'open') !== (measured === 'open' || measured === 'reached')

@@ -18,7 +18,7 @@ const namesIn = (text: string): readonly string[] => {
   })
 }
 
-/** UTF-8 takes up to three bytes for one unit of a string. */
+/** UTF-8 needs up to three bytes per UTF-16 code unit. */
 const MAX_BYTES = 3 * MAX_MANIFEST + 3
 
 const read = (folder: string, name: string): string => {
@@ -36,7 +36,10 @@ const read = (folder: string, name: string): string => {
   }
 }
 
-/** The files that the add-ons of a spec name, from its own folder, by the name as it stands there. */
+/**
+ * Reads the manifest files that a spec's add-ons refer to, relative to the spec's folder. The keys are the
+ * paths as written in the spec.
+ */
 export const filesBeside = (text: string, folder: string): Readonly<Record<string, string>> => {
   const names = [...new Set(namesIn(text))]
   const files = Object.fromEntries(names.map((name) => [name, read(folder, name)]))

@@ -6,16 +6,16 @@ import type { LogPlace } from './read-component-logs.ts'
 import { createNews, type Entries } from './render/new-lines.ts'
 
 const EVERY = 2_000
-/** Lines may come into a journal a little late: so many seconds are read again each time. */
+/** Lines can reach the systemd journal slightly late, so each poll rereads this many seconds. */
 const OVERLAP_S = 10
 
-/** The query for everything that may have come in since then. */
+/** Builds the query for all lines that may have arrived since `then`. */
 const since = (then: number, now: number): { readonly since: string; readonly lines: string } => ({
   since: String(Math.ceil((now - then) / 1000) + OVERLAP_S),
   lines: '9999',
 })
 
-/** An answer in which some hosts have told more: all that they wrote while they were silent. */
+/** Merges a poll's response with the lines that hosts logged while they were unreachable. */
 const withLate = (answer: ComponentLogs, late: ReadonlyMap<string, ComponentLogs>): Entries => {
   const others = ({ host }: { readonly host: string }): boolean => !late.has(host)
   const all = [...late.values()]
@@ -25,10 +25,13 @@ const withLate = (answer: ComponentLogs, late: ReadonlyMap<string, ComponentLogs
   }
 }
 
-/** The query for what may still come in late. */
+/** Queries only the overlap window, in which lines may still arrive late. */
 export const justNow = since(0, 0)
 
-/** Where following begins: the answer to `justNow`, the one that was shown after it, and how the next are. */
+/**
+ * The starting point for following logs: the response to `RECENT_LOGS_QUERY`, the response printed after it,
+ * and a function that prints later ones.
+ */
 type Start = {
   readonly before: ComponentLogs
   readonly shown: ComponentLogs
@@ -37,8 +40,9 @@ type Start = {
 }
 
 /**
- * Asks every two seconds for what is new, until it is broken off or its output is closed. A host that was
- * silent is asked for all that it wrote meanwhile. It outlives a coordinator that is away.
+ * Polls for new log lines every two seconds, until interrupted or the output is closed. When an unreachable
+ * host comes back, fetches everything it logged in the meantime. Keeps retrying while the coordinator is
+ * down.
  */
 export const followLogs = async (io: Io, place: LogPlace, start: Start): Promise<never> => {
   const { before, shown, show } = start

@@ -5,8 +5,8 @@ import type { Profile } from './profile.ts'
 const PATIENCE = 30_000
 
 /**
- * The profile of a coordinator that has another certificate key than before, and proves with its own key that
- * it is the same one; null where `found`, the pin that was seen, is somebody else's.
+ * Handles a changed TLS key. Returns the updated profile if the coordinator proves with its signing key that
+ * the presented pin is its own, and null otherwise.
  */
 export const followPin = async (profile: Profile, found: string): Promise<Profile | null> => {
   const raw = parseKeyText(profile.key)

@@ -15,8 +15,8 @@ const EVERY = 1000
 const PATIENCE = 120_000
 
 /**
- * Follows a run until it ends, explaining every wait: a terminal gets a live picture, a pipe a plain line for
- * each change. With the plan of the run, the picture has what comes next.
+ * Follows a run until it ends and explains every wait. A terminal gets a live display, which uses the plan to
+ * list upcoming steps. A pipe gets one plain line per change.
  */
 export const follow = async (io: Io, id: string, forecast: ForecastShown): Promise<RunShown> => {
   const screen = io.isTerminal ? livePicture(io, forecast) : plainLines(io)
@@ -42,7 +42,7 @@ export const follow = async (io: Io, id: string, forecast: ForecastShown): Promi
   }
 }
 
-/** Where a run is shown; `lost` says why there is no newer picture. */
+/** Displays a run's progress. `showError` prints why the display couldn't be updated. */
 type Screen = { readonly show: (run: RunShown) => void; readonly lost: (why: string) => void }
 
 const judge = (run: RunShown): RunShown => {
@@ -62,8 +62,8 @@ const progressOf = ({ state, detail }: OrderShown): string =>
   `${state}${detail === '' ? '' : `: ${cleanLine(detail)}`}`
 
 /**
- * A line for what has changed; hosts of which the same is said are all named in it, so that it can be
- * searched.
+ * Formats one line per change. Hosts with the same progress share a line that lists all their names, so the
+ * output can be searched by host.
  */
 const changeLines = (changed: readonly OrderShown[]): readonly string[] => {
   const groups = Map.groupBy(changed, (order) => `${render(order.does)} ${withoutNumbers(progressOf(order))}`)

@@ -5,7 +5,7 @@ import { hashOf } from './bundle/download-file.ts'
 import { CliError } from './cli-error.ts'
 import type { Io } from './io.ts'
 
-/** What a file is said to be; `sha256` where that is known. */
+/** The declared kind, architecture and version of an artifact, and its expected `sha256` if known. */
 export type Said = Pick<ArtifactFile, 'arch' | 'kind'> & {
   readonly version: string
   readonly sha256?: string
@@ -13,7 +13,7 @@ export type Said = Pick<ArtifactFile, 'arch' | 'kind'> & {
 
 const KINDS = { k3s: 'a k3s', images: 'an image archive', chart: 'a Helm chart' } as const
 
-/** Puts a file into the coordinator's cache, once it is what it is said to be. */
+/** Checks that a file matches its declared metadata, then uploads it to the coordinator's artifact cache. */
 export const importArtifact = async (io: Io, file: string, said: Said): Promise<void> => {
   const { kind, arch, version } = said
   const size = sizeOf(file)

@@ -2,22 +2,22 @@ import type { Client } from './client.ts'
 import type { Dial } from '@drover/protocol/node'
 import type { Profile } from './profile.ts'
 
-/** What commands talk through; tests give their own. */
+/** All I/O that commands perform. Tests pass a fake. */
 export type Io = {
   readonly out: (text: string) => void
   readonly err: (text: string) => void
   readonly isTerminal: boolean
-  /** Columns of the terminal as it is now, 0 where there is none. */
+  /** The terminal's current width, or 0 without a terminal. */
   readonly columns: number
-  /** Its rows. */
+  /** The terminal's current height, or 0 without a terminal. */
   readonly rows: number
   readonly now: () => number
   readonly profile: () => Profile
   readonly client: () => Client
-  /** Asks a question on the terminal; null where there is none or it was broken off. */
+  /** Prompts on the terminal. Returns null if there is no terminal or the user interrupts the prompt. */
   readonly ask: (question: string) => Promise<string | null>
   readonly readInput: () => Promise<string>
-  /** Opens a new connection from here. */
+  /** Opens a new TCP connection from this machine to probe a port. */
   readonly dial: Dial
   readonly sleep: (ms: number) => Promise<void>
 }

@@ -1,6 +1,8 @@
 import { X509Certificate } from 'node:crypto'
 
-/** Until when (ms since 1970) the certificate in a kubeconfig is valid; null where it has none. */
+/**
+ * Returns when the client certificate in a kubeconfig expires (Unix time in ms), or null if there is none.
+ */
 export const kubeconfigEnd = (text: string): number | null => {
   const [, encoded] = /^ *client-certificate-data: (\S+)$/m.exec(text) ?? []
   if (encoded === undefined) return null

@@ -3,7 +3,7 @@ import { cutLine } from './render/cut-line.ts'
 
 const DEFAULT = { columns: 80, rows: 24 } as const
 
-/** A picture on a terminal that is drawn over itself. */
+/** A block of terminal output that is redrawn in place. */
 export type LiveScreen = { readonly draw: (rows: readonly string[]) => void }
 
 type Size = { readonly columns: number; readonly rows: number }
@@ -13,7 +13,7 @@ const sizeOf = ({ columns, rows }: Pick<Io, 'columns' | 'rows'>): Size => ({
   rows: rows > 0 ? rows : DEFAULT.rows,
 })
 
-/** What fits: as many rows as the terminal has but one, each as wide as it is but one column. */
+/** Truncates the rows to the terminal size, leaving one row and one column free. */
 const fit = (rows: readonly string[], size: Size): readonly string[] => {
   const most = Math.max(1, size.rows - 1)
   const kept =
@@ -26,7 +26,10 @@ const fit = (rows: readonly string[], size: Size): readonly string[] => {
   return kept.map((row) => cutLine(row, size.columns - 1))
 }
 
-/** From the line below the picture back to its first one, then down again over rows that stay. */
+/**
+ * Builds the escape sequence that moves the cursor up to the first row and rewrites the changed rows,
+ * skipping the others.
+ */
 const over = (before: readonly string[], after: readonly string[]): string => {
   const lines = after.map((row, at) => (row === before[at] ? '\n' : `\r${row}\u001b[K\n`))
   return `${before.length === 0 ? '' : `\r\u001b[${String(before.length)}A`}${lines.join('')}${after.length < before.length ? '\u001b[J' : ''}`
@@ -36,9 +39,9 @@ const isSame = (a: readonly string[], b: readonly string[]): boolean =>
   a.length === b.length && a.every((row, at) => row === b[at])
 
 /**
- * A screen that writes only the rows that have changed, in one piece. The cursor rests below the picture and
- * is never hidden, so that nothing has to be put back where the command is broken off. After a change of its
- * size the terminal has broken the lines anew and nobody knows where they are: it is cleared.
+ * Creates a screen that rewrites only changed rows, in a single write. The cursor stays visible below the
+ * output, so nothing needs restoring if the command is interrupted. A resize rewraps the lines unpredictably,
+ * so the screen is then cleared.
  */
 export const createScreen = (io: Pick<Io, 'out' | 'columns' | 'rows'>): LiveScreen => {
   let shown: readonly string[] = []

@@ -71,7 +71,8 @@ while True:
 _, status = os.waitpid(pid, 0)
 print(os.waitstatus_to_exitcode(status))`
       const done = spawnSync('python3', ['-c', script], { encoding: 'utf8', timeout: 60_000 })
-      // Python is what gives a test a terminal; where there is none the answer is not known.
+      // The test needs Python to create a pseudo-terminal. Without Python, it passes without checking
+      // anything.
       expect(done.error === undefined ? done.stdout.trim() : '3').toBe('3')
     }
   })

@@ -8,7 +8,7 @@ import { runCli } from './program.ts'
 
 const SMALL_INPUT = 1_048_576
 
-/** The answer, or null where it was broken off by Ctrl-C or Ctrl-D. */
+/** Returns the user's answer, or null after Ctrl-C or Ctrl-D. */
 const askOnTerminal = async (question: string): Promise<string | null> => {
   const lines = createInterface({ input: process.stdin, output: process.stdout })
   const broken = new Promise<null>((resolve) => {

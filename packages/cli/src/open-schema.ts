@@ -3,10 +3,13 @@ import { isKnownCode, type Said, SaidSchema } from '@drover/protocol'
 
 type Schema = z.core.$ZodType
 
-/** A state or code that this version doesn't know. It is printed as it is, so it must be plain. */
+/**
+ * A state or code that this version doesn't know. It is printed verbatim, so only safe characters are
+ * allowed.
+ */
 const NewValueSchema = z.string().regex(/^[\w.:/+ -]{1,100}$/)
 
-/** The coordinator's text is kept only where this version has none of its own. */
+/** Keeps the coordinator's text for a message only if this version doesn't know the message's code. */
 const MessageSchema = z
   .object({
     code: NewValueSchema,
@@ -18,7 +21,7 @@ const MessageSchema = z
     (message) => (isKnownCode(message.code) ? { code: message.code, args: message.args } : message) as Said,
   )
 
-/** Where the definitions of zod's wrappers and collections keep other schemas. */
+/** The keys under which zod's wrapper and collection definitions hold nested schemas. */
 const INNER = ['innerType', 'element', 'valueType', 'in', 'out', 'options', 'items'] as const
 
 const openInner = (def: object): object =>
@@ -51,7 +54,7 @@ const open = (schema: Schema): Schema => {
 }
 
 /**
- * The schema of an answer, opened for a newer coordinator: unknown fields pass through, and so do unknown
- * states and codes. Everything else is checked as before.
+ * Loosens a response schema so that it accepts responses from a newer coordinator: unknown fields, states and
+ * codes pass through. Everything else is still validated.
  */
 export const openSchema = <T>(schema: z.ZodType<T>): z.ZodType<T> => open(schema) as z.ZodType<T>

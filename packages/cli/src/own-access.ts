@@ -5,7 +5,10 @@ import type { Io } from './io.ts'
 
 const WEEK = 604_800_000
 
-/** What the token of the profile allows; null where the coordinator is of a version that can't say. */
+/**
+ * Fetches the permissions of the profile's token. Returns null if the coordinator is too old to have that
+ * route.
+ */
 export const readOwn = async (client: ReturnType<Io['client']>): Promise<Access | null> => {
   try {
     return await client.call('access.own')
@@ -15,7 +18,7 @@ export const readOwn = async (client: ReturnType<Io['client']>): Promise<Access 
   }
 }
 
-/** What a token allows: `role viewer, only for cluster home, for the next 30 d`. */
+/** Formats a token's permissions, e.g. `role viewer, only for cluster home, for the next 30 d`. */
 export const accessText = ({ role, cluster, expiresAt }: Access, now: number): string =>
   [
     `role ${role}`,
@@ -23,12 +26,12 @@ export const accessText = ({ role, cluster, expiresAt }: Access, now: number): s
     `for the next ${span(expiresAt - now)}`,
   ].join(', ')
 
-/** Whose a token is, and what it allows. */
+/** Formats a token's owner and permissions. */
 export const whoText = (own: Access, now: number): string => `You are ${own.name} (${accessText(own, now)})`
 
 /**
- * Says, on one line, that the token of the profile ends within a week, and how to get the next one, unless
- * its id is among those that were named already.
+ * Prints a one-line warning with renewal instructions if the profile's token expires within a week. Prints
+ * nothing if the token's id was already reported.
  */
 export const warnOfEnd = async (io: Io, named: readonly unknown[] = []): Promise<void> => {
   const own = await readOwn(io.client()).catch((error: unknown) => {
@@ -39,7 +42,10 @@ export const warnOfEnd = async (io: Io, named: readonly unknown[] = []): Promise
   io.err(`Your token ends in ${span(own.expiresAt - io.now())}. ${nextToken(own, io.profile().url)}\n`)
 }
 
-/** No token outlasts the one that it was created with, so the next one comes from somebody else. */
+/**
+ * A token can't outlive the token that created it, so the replacement must come from an admin or from
+ * `recover`.
+ */
 const nextToken = ({ name, role, cluster }: Access, url: string): string =>
   role === 'admin' && cluster === null
     ? `For a new one: ssh root@${new URL(url).hostname} drover-coordinator recover --owner ${name} | drover login`

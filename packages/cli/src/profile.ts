@@ -6,39 +6,44 @@ import { decodeText } from '@drover/protocol/node'
 import { CliError } from './cli-error.ts'
 import { readJson } from './read-json.ts'
 
-/** Where a coordinator is, how it proves itself, and the API token; written by `drover init`. */
+/**
+ * The CLI's connection settings: the coordinator's URL, its TLS pin and public key, and the API token.
+ * Written by `drover init`.
+ */
 export const ProfileSchema = z.strictObject({
   version: z.literal(1),
   url: z.string().regex(/^https:\/\/[^\s/?#@]+$/),
   pin: z.string().regex(/^sha256\/\/[A-Za-z0-9+/]{43}=$/),
   key: z.string().startsWith('drvk1_'),
   token: z.string().startsWith('drvp1_'),
-  /** Of the coordinator as it was met last: no older word of it about its keys counts. */
+  /** The coordinator's epoch when it was last seen. Key announcements from an older epoch are ignored. */
   epoch: z.int().min(0).exactOptional(),
 })
-/** See {@link ProfileSchema}. */
 export type Profile = z.infer<typeof ProfileSchema>
 
-/** The value of a variable; an empty one says nothing. */
+/** Returns an environment variable, or null if it is unset or empty. */
 const named = (variable: string): string | null => process.env[variable] || null
 
-/** $HOME, or the user's own home where that is none, as under cron, systemd and `su`. */
+/**
+ * Returns $HOME, or the home directory from passwd if $HOME is unset or doesn't exist (as under cron, systemd
+ * and `su`).
+ */
 const home = (): string => {
   const told = named('HOME')
   if (told !== null && existsSync(told)) return told
   try {
     return userInfo().homedir
   } catch {
-    return told ?? '/nonexistent' // a user without an entry in passwd, as containers have them
+    return told ?? '/nonexistent' // The user has no passwd entry, which is common in containers.
   }
 }
 
-/** The profile's file: $DROVER_PROFILE, or ~/.config/drover/profile.json. */
+/** Returns the profile's path: $DROVER_PROFILE, or ~/.config/drover/profile.json. */
 export const profilePath = (): string =>
   named('DROVER_PROFILE') ??
   join(named('XDG_CONFIG_HOME') ?? join(home(), '.config'), 'drover', 'profile.json')
 
-/** Reads the profile; refuses one that others can read or write. */
+/** Reads the profile. Throws if other users can read or write it. */
 export const readProfile = (path = profilePath()): Profile => {
   if (!existsSync(path))
     throw new CliError(
@@ -59,12 +64,17 @@ export const readProfile = (path = profilePath()): Profile => {
   return { ...readEpoch(path, parsed.data.key), ...parsed.data }
 }
 
-/** The epoch is kept beside the profile, because the first released CLI refuses a profile that has one. */
+/**
+ * The epoch is stored in a separate file, because the first released CLI rejects a profile with that field.
+ */
 const epochPath = (profile: string): string => `${profile}.epoch`
 
 const EpochSchema = z.object({ key: z.string(), epoch: z.int().min(0) })
 
-/** An older CLI may have logged in to another coordinator since, and left the file as it was. */
+/**
+ * Ignores an epoch stored for a different key, because an older CLI may have logged in to another coordinator
+ * without updating this file.
+ */
 const readEpoch = (path: string, key: string): Pick<Profile, 'epoch'> => {
   if (!existsSync(epochPath(path))) return {}
   const { data } = EpochSchema.safeParse(readJson(readFileSync(epochPath(path), 'utf8')))
@@ -78,7 +88,7 @@ const writePrivate = (path: string, value: object): void => {
   renameSync(temporary, path)
 }
 
-/** Writes the profile whole, readable by its owner alone. */
+/** Writes the profile atomically, readable only by its owner. */
 export const writeProfile = ({ epoch, ...profile }: Profile, path = profilePath()): void => {
   try {
     mkdirSync(dirname(path), { recursive: true, mode: 0o700 })

@@ -8,9 +8,9 @@ import { run } from '@drover/test/kit/cli/run-command.ts'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { buildProgram } from './program.ts'
 
-// Waits for later surfaces: coordinator keys and URLs as flags (9 in part, 10), --debug (12), --timeout (15),
-// a clock that is a year off (25). Arguments of a shell's environment (20, 21, 27, 28) reach nothing here: no
-// proxy, no locale and no file of the working folder is read.
+// Not covered yet: coordinator keys and URLs as flags (partly), --debug, --timeout, and a clock that is a
+// year off. The shell's environment has no effect on these tests: no proxy, locale or file in the working
+// directory is read.
 const world = {} as { folder: string }
 const SPEC = 'cluster: home\n'
 beforeAll(() => {

@@ -7,7 +7,7 @@ import { VERSION } from './version.ts'
 
 const WIDTH = 100
 
-/** The whole CLI as a commander program; it never exits by itself. */
+/** Builds the CLI as a commander program. It throws instead of exiting the process. */
 export const buildProgram = (io: Io): Command => {
   const width = (): number => (io.columns > 0 ? io.columns : WIDTH)
   const program = new Command('drover')
@@ -34,7 +34,7 @@ export const buildProgram = (io: Io): Command => {
   return program
 }
 
-/** An option that is given twice with two values, or with an empty one, is a mistake. */
+/** Rejects an option that has an empty value or is given twice with different values. */
 const refuseUnclear = (command: Command, option: Option): void => {
   if (!option.required || Array.isArray(option.defaultValue)) return refuseEmpty(command, option)
   const seen: string[] = []
@@ -54,8 +54,7 @@ const refuseEmpty = (command: Command, option: Option): void => {
 }
 
 /**
- * Runs the CLI with arguments (without node and script) and returns the exit code; everything said goes
- * through `io`.
+ * Runs the CLI and returns the exit code. `argv` excludes node and the script. All output goes through `io`.
  */
 export const runCli = async (argv: readonly string[], io: Io): Promise<number> => {
   try {
@@ -70,7 +69,10 @@ export const runCli = async (argv: readonly string[], io: Io): Promise<number> =
   }
 }
 
-/** Arguments can be read by every process of the machine: a token among them is refused, and not repeated. */
+/**
+ * Rejects a token on the command line without echoing it, because every process on the machine can read the
+ * arguments.
+ */
 const refuseToken = (argv: readonly string[]): void => {
   if (!argv.some((word) => /^--token\b|drv[jpsb]1_[a-z2-7]{10}_/.test(word))) return
   throw new CliError(

@@ -1,7 +1,7 @@
 import type { AuditEntry } from '@drover/protocol'
 import type { Io } from './io.ts'
 
-/** The lines of the audit log from a time on, oldest first, page after page. */
+/** Yields the audit log entries since a given time, oldest first, fetching them page by page. */
 export async function* readAudit(io: Io, since = 0): AsyncGenerator<AuditEntry> {
   let query: { after?: string; since?: string } = { since: String(Math.max(0, since)) }
   for (;;) {
@@ -14,8 +14,8 @@ export async function* readAudit(io: Io, since = 0): AsyncGenerator<AuditEntry> 
 }
 
 /**
- * One line for each request of the last so many ms: how it ended or, where that isn't known, that it was
- * asked for.
+ * Returns one audit entry per request in the last `lastMs`: its outcome, or its start entry if the outcome is
+ * unknown.
  */
 export const readDeeds = async (io: Io, lastMs: number): Promise<readonly AuditEntry[]> => {
   const lines = new Map<number, AuditEntry>()

@@ -2,7 +2,7 @@ import type { HostChecks, RouteAsk } from '@drover/protocol'
 import { CliError } from './cli-error.ts'
 import type { Io } from './io.ts'
 
-/** The checks of a host; null where the coordinator is of a version that has none. */
+/** Fetches a host's check results. Returns null if the coordinator is too old to have host checks. */
 export const readChecks = async (
   io: Io,
   name: string,

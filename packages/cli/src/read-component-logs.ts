@@ -5,14 +5,17 @@ import type { Io } from './io.ts'
 type Component = ComponentLogs['component']
 type Query = RouteAsk<'cluster.component'>['query']
 
-/** Where log lines come from: a cluster, or one host. */
+/** A cluster or a single host to read log lines from. */
 export type LogPlace = {
   readonly read: (query: Query) => Promise<ComponentLogs>
-  /** Of one host alone, whether the place is it or its cluster. */
+  /** Reads the logs of a single host, whether the source is that host or its cluster. */
   readonly readHost: (name: string, query: Query) => Promise<ComponentLogs>
 }
 
-/** The cluster of that name or, where there is none, the host; with the answer to the query that told which. */
+/**
+ * Resolves a name to a cluster, or else to a host. Also returns the response to the query that was used to
+ * find out.
+ */
 export const findLogs = async (
   io: Io,
   { name, component }: { readonly name: string; readonly component: Component },
@@ -32,11 +35,11 @@ export const findLogs = async (
   })
 }
 
-/** Whether the coordinator knows nothing of the name that it was asked for. */
+/** Returns true if the coordinator has no resource with the requested name. */
 export const isUnknown = (error: unknown): error is CliError =>
   error instanceof CliError && error.message.endsWith('(resource.unknown)')
 
-/** An answer, or null where the coordinator knows nothing of that name. */
+/** Returns the response, or null if the coordinator has no resource with the requested name. */
 export const unlessUnknown = async <T>(ask: () => Promise<T>): Promise<T | null> => {
   try {
     return await ask()

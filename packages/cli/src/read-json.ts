@@ -9,8 +9,8 @@ const parsed = (text: string): unknown => {
 }
 
 /**
- * What a JSON text says, also where a chat or a mail has curled its quotes or broken its line; null for what
- * is none.
+ * Parses JSON, tolerating the curly quotes and line breaks that chat and mail programs add. Returns null for
+ * invalid JSON.
  */
 export const readJson = (text: string): unknown =>
   parsed(text) ?? parsed(plainJson(text).replaceAll(/\s*\n\s*/g, ''))

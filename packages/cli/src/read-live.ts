@@ -3,7 +3,7 @@ import { type Answer, answers, applyChange, changesIn, utcClock } from '@drover/
 import { CliError } from './cli-error.ts'
 import type { Io } from './io.ts'
 
-/** The live picture; null where the coordinator is too old to have one, or away. */
+/** Fetches the live overview. Returns null if the coordinator is unreachable or too old to have one. */
 export const readLive = (io: Io): Promise<Live | null> =>
   io
     .client()
@@ -13,17 +13,20 @@ export const readLive = (io: Io): Promise<Live | null> =>
       throw error
     })
 
-/** The sentence of a cluster, or of all, so many ms after the picture was made. */
+/** Returns the health summary of one cluster, or of all, as of `ageMs` after the overview was built. */
 export const answerOf = (live: Live, cluster: string | undefined, ageMs = 0): Answer =>
   answers(live, { cluster, clock: utcClock(live.at), remedy: nextStep }, live.at + ageMs)[0]
 
-/** A picture that keeps itself up, and when its last word came; null while there is none. */
+/**
+ * A continuously updated overview. `now` returns it with the time of its last update, or null while it is
+ * unavailable.
+ */
 export type Followed = {
   readonly now: () => { readonly live: Live; readonly heardAt: number } | null
   readonly end: () => void
 }
 
-/** Gets the picture and follows its changes, until the stream ends. */
+/** Fetches the overview and applies its changes until the event stream ends. */
 export const followLive = async (io: Io): Promise<Followed> => {
   const first = await readLive(io)
   const stream =

@@ -9,8 +9,8 @@ import type { Io } from './io.ts'
 const LARGEST = 262_144
 
 /**
- * A spec's text, the cluster that it names, and the folder that it is in; `-` reads standard input. The
- * coordinator judges the rest, a name that is missing or wrong too.
+ * Reads a spec and returns its text, cluster name and folder. `-` reads standard input. The coordinator
+ * validates the content, including a missing or invalid name.
  */
 export const readSpec = async (
   io: Io,
@@ -35,7 +35,9 @@ const nameIn = (text: string): string | undefined => {
   return ClusterNameSchema.safeParse(isScalar(node) ? (node.source ?? node.value) : undefined).data
 }
 
-/** What `-f <(command)` gives is open already; to open any other pipe would wait for whoever writes to it. */
+/**
+ * The pipe from `-f <(command)` is already open. Opening any other FIFO would block until a writer connects.
+ */
 const isOpenPipe = (file: string): boolean => file.startsWith('/dev/fd/') || file.startsWith('/proc/self/fd/')
 
 const readFile = (file: string): string => {
@@ -43,7 +45,7 @@ const readFile = (file: string): string => {
     const about = statSync(file)
     if (!about.isFile() && !(about.isFIFO() && isOpenPipe(file)))
       throw new CliError(2, `${file} isn't a file`)
-    // UTF-16 has two bytes for each character
+    // UTF-16 uses two bytes per character.
     if (about.size <= 2 * LARGEST + 2) {
       const text = decodeText(readFileSync(file))
       if (text.length <= LARGEST) return text

@@ -2,7 +2,7 @@ import type { Io } from './io.ts'
 import { accessText } from './own-access.ts'
 import { profilePath, writeProfile } from './profile.ts'
 
-/** Replaces the token of the profile: the new one is written down before the old one ends. */
+/** Replaces the profile's API token. The new token is saved before the old one is revoked. */
 export const rotateToken = async (io: Io): Promise<void> => {
   const before = io.client()
   const { token, access } = await before.call('access.rotate')

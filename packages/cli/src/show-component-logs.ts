@@ -7,7 +7,7 @@ import { findLogs } from './read-component-logs.ts'
 import { logText, missingText } from './render/component-logs.ts'
 import { jsonLine, jsonText } from './render/machine.ts'
 
-/** Flags of `drover logs` about how much is shown, and how. */
+/** The flags of `drover logs` that control the amount and format of the output. */
 export type LogOptions = {
   readonly lines?: string
   readonly since?: string
@@ -17,7 +17,7 @@ export type LogOptions = {
 
 type Asked = { readonly name: string; readonly component: ComponentLogs['component'] }
 
-/** Shows the lines of one component, of a cluster or a host. */
+/** Prints one component's log lines for a cluster or a host. */
 export const showComponentLogs = async (io: Io, asked: Asked, options: LogOptions): Promise<void> => {
   const query = queryOf(options)
   const show = printer(io, options)

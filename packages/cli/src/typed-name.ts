@@ -1,14 +1,20 @@
 import { CliError } from './cli-error.ts'
 import type { Io } from './io.ts'
 
-/** A name that has to be typed again, what is said before it is asked for, and what a flag gave instead. */
+/**
+ * The name that the user must retype, the warning printed before the prompt, and the value of `--confirm`, if
+ * any.
+ */
 export type TypedName = {
   readonly name: string
   readonly warning: string
   readonly given: string | undefined
 }
 
-/** The typed name; without a terminal it must be given by --confirm, and a wrong one is refused. */
+/**
+ * Makes the user confirm a destructive action by typing a name. Without a terminal, `--confirm` is required.
+ * Throws if the name doesn't match.
+ */
 export const typedName = async (io: Io, { name, warning, given }: TypedName): Promise<string> => {
   const answer =
     given ?? (io.isTerminal ? await io.ask(`${warning} To continue, type the name ${name}: `) : null)

@@ -22,7 +22,7 @@ const answers = (clusters: readonly unknown[], runs: readonly unknown[]): FakeIo
   },
 })
 
-/** Watches until the answers are at an end, and gives what was printed. */
+/** Runs `status --watch` until the fake responses run out, and returns the output. */
 const watched = async (
   options: FakeIoOptions,
   ...more: readonly string[]

@@ -8,10 +8,10 @@ import { answerOf, followLive } from './read-live.ts'
 import { wrapLines } from './render/wrap-line.ts'
 
 const EVERY = 1000
-/** After so many ms the clusters are read again although nothing has changed: their ages have. */
+/** Clusters are refetched after this long even without a change, so that the displayed ages stay correct. */
 const AT_LEAST = 10_000
 
-/** Where a watch shows what it sees; `lost` says why it sees nothing now. */
+/** Displays the output of `status --watch`. `showError` prints why no current data is available. */
 type Show = {
   readonly see: (sights: readonly Sight[], sentence: string | null) => void
   readonly lost: (why: string) => void
@@ -38,10 +38,16 @@ const onTerminal = (io: Io): Show => {
   }
 }
 
-/** What may be printed: `key` is what it is about, `mark` what of it counts. */
+/**
+ * A line that may be printed. `key` identifies its subject, and `fingerprint` is the part that is compared to
+ * detect a change.
+ */
 type Piece = { readonly key: string; readonly text: string; readonly mark: string }
 
-/** Prints what is new or another one than before; what is gone is new when it comes back. */
+/**
+ * Returns a function that prints only new or changed lines. A line that disappears and comes back counts as
+ * new.
+ */
 const onChange = (print: (text: string) => void): ((pieces: readonly Piece[]) => void) => {
   let shown: ReadonlyMap<string, string> = new Map()
   return (pieces) => {
@@ -52,7 +58,7 @@ const onChange = (print: (text: string) => void): ((pieces: readonly Piece[]) =>
 
 const still = (): string => ''
 
-/** The lines of a sight by what they are about, with ages or without. */
+/** Returns a cluster's status lines, keyed by subject. `age` formats or omits the ages. */
 const linesOf = (
   sight: Sight,
   age: (at: number) => string,
@@ -69,7 +75,7 @@ const linesOf = (
 
 const time = (now: number): string => `${new Date(now).toISOString().slice(11, 19)}Z`
 
-/** Numbers in the last words of a line count up while a step works. */
+/** Strips the numbers from a line's trailing detail, because they count up while a step runs. */
 const markOf = (line: string): string =>
   line.replaceAll(/(?<=: )[^:]*$/g, (detail) => detail.replaceAll(/\d+/g, ''))
 
@@ -82,7 +88,7 @@ const piecesOf = (sight: Sight, now: number): readonly Piece[] => {
   }))
 }
 
-/** A line for each change; ages are none. */
+/** Prints one line per change. An age that merely increases doesn't count as a change. */
 const inPipe = (io: Io): Show => {
   const tell = onChange((text) => io.out(`${time(io.now())}  ${cleanLine(text)}\n`))
   const lost = onChange((text) => io.out(`${time(io.now())}  ${text}\n`))
@@ -125,7 +131,10 @@ const showOf = (io: Io, output: string): Show => {
   return io.isTerminal ? onTerminal(io) : inPipe(io)
 }
 
-/** What is watched: of which cluster (else of all), how its details are read, and in which form it is shown. */
+/**
+ * Options for `status --watch`: the cluster (or all clusters), a function that fetches the details, and the
+ * output format.
+ */
 export type Watched = {
   readonly cluster: string | undefined
   readonly look: () => Promise<readonly Sight[]>
@@ -133,10 +142,9 @@ export type Watched = {
 }
 
 /**
- * Shows what it sees each second until it is broken off: a terminal has a picture that is drawn over itself,
- * a pipe a line for each change, JSON a document for each. It reads details when the live picture has
- * changed, and each second where there is none. It outlives a coordinator that is away, but not one that was
- * never there.
+ * Shows cluster status every second until interrupted: redrawn in place on a terminal, one line per change in
+ * a pipe, or one JSON document per change. Refetches details when the overview changes, or every second if
+ * there is no overview. Survives coordinator outages, but fails if the first request does.
  */
 export const watch = async (io: Io, { cluster, look, output }: Watched): Promise<never> => {
   const show = showOf(io, output)

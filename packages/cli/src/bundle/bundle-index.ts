@@ -19,16 +19,16 @@ const BundleSchema = z.strictObject({
     }),
   ),
 })
-/** What a bundle's folder holds, as `bundle.json` in it says. */
+/** The contents of an air-gap bundle, as listed in its `bundle.json`. */
 export type Bundle = z.infer<typeof BundleSchema>
 
-/** The file in a bundle's folder that names all others. */
+/** The file that lists all other files in a bundle. */
 export const INDEX = 'bundle.json'
 
-/** The file in it with the spec that uses all others. */
+/** Returns the name of the bundle's spec file, which refers to the bundled artifacts. */
 export const specOf = (cluster: string): string => `${cluster}.yaml`
 
-/** Reads what a bundle holds; throws where the folder is none. */
+/** Reads a bundle's index. Throws if the folder isn't a bundle. */
 export const readBundle = (folder: string): Bundle => {
   try {
     return BundleSchema.parse(JSON.parse(readFileSync(join(folder, INDEX), 'utf8')))

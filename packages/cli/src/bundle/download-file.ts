@@ -6,10 +6,12 @@ import type { Proxies } from '@drover/protocol'
 import { followRedirects } from '@drover/protocol/node'
 import { CliError } from '../cli-error.ts'
 
-/** A file to fetch: from where, to where, and what it has to be. */
+/** A file to download: its URL, destination path and expected SHA-256. */
 export type Wanted = { readonly url: string; readonly path: string; readonly sha256: string }
 
-/** Through which proxies; `onBytes` hears how much is there, and of how much where that is known. */
+/**
+ * The proxies to use, and a progress callback that receives the bytes so far and the total (null if unknown).
+ */
 export type Downloading = {
   readonly proxies: Proxies
   readonly onBytes: (bytes: number, total: number | null) => void
@@ -64,8 +66,8 @@ const receive = async (answer: IncomingMessage, part: string, about: Downloading
 }
 
 /**
- * Fetches a file; what an earlier try has left is gone on with. The name appears only when the file is whole
- * and the right one.
+ * Downloads a file, resuming an earlier partial download. The file appears under its final name only when it
+ * is complete and its checksum matches.
  */
 export const downloadFile = async (wanted: Wanted, about: Downloading): Promise<void> => {
   const { url, path, sha256 } = wanted

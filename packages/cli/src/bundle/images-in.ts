@@ -1,6 +1,6 @@
 import { parseAllDocuments } from 'yaml'
 
-/** `quay.io/jetstack/solver:v1.2`, alone or as the value of a flag. */
+/** Matches an image such as `quay.io/jetstack/solver:v1.2`, alone or as the value of a flag. */
 const HANDED_ON =
   /^(?:--[\w-]+=)?([a-z0-9][\w.:-]*(?:\/[a-z0-9][\w.-]*)+:v?\d[\w.-]*(?:@sha256:[0-9a-f]{64})?)$/
 
@@ -8,11 +8,13 @@ const textsIn = (value: unknown, key = ''): readonly (readonly [key: string, tex
   if (typeof value === 'string') return [[key, value]]
   if (Array.isArray(value)) return value.flatMap((item) => textsIn(item, key))
   if (typeof value !== 'object' || value === null) return []
-  // What ConfigMaps and Secrets hold is nothing that runs.
+  // Skip the `data` of ConfigMaps and Secrets, which doesn't define containers.
   return Object.entries(value).flatMap(([name, inner]) => (name === 'data' ? [] : textsIn(inner, name)))
 }
 
-/** An image as containerd looks for it: with its registry, and with its digest or else its tag. */
+/**
+ * Normalises an image name the way containerd does: with its registry, and with its digest or else its tag.
+ */
 export const fullName = (image: string): string => {
   const [, name = '', tag = ':latest', digest] = /^(.*?)(:[\w.-]+)?(@.*)?$/.exec(image) ?? []
   const placed = /^(?:[^/]*[.:][^/]*|localhost)\//.test(name) ? name : `docker.io/${name}`
@@ -20,8 +22,8 @@ export const fullName = (image: string): string => {
 }
 
 /**
- * The images of Kubernetes objects. Those of a chart have operators among them, which are told by a flag or a
- * variable what to start later.
+ * Finds the images used by Kubernetes objects. For charts, also searches flags and environment variables,
+ * where operators are given the images they start later.
  */
 export const imagesIn = (objects: string, of: 'chart' | 'manifest'): readonly string[] => {
   const texts = parseAllDocuments(objects, { logLevel: 'silent', uniqueKeys: false }).flatMap((one) =>

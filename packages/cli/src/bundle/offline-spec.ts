@@ -4,7 +4,7 @@ import * as z from 'zod'
 import { CliError } from '../cli-error.ts'
 import type { ReleaseFile } from './release-files.ts'
 
-/** The library's own check compares each key with every other. */
+/** Finds a duplicate key in linear time. The YAML library's own check is quadratic. */
 const duplicateKeyIn = (document: Document): { readonly message: string } | undefined => {
   let found: string | undefined
   visit(document, {
@@ -26,7 +26,10 @@ const documentOf = (text: string): Document => {
   return document
 }
 
-/** The release that a spec names; a bundle has the files of one. */
+/**
+ * Returns the spec's k3s version. It must be an exact release, because a bundle holds the files of one
+ * release.
+ */
 export const versionIn = (text: string): string => {
   const given: unknown = documentOf(text).getIn(['k3s', 'version'])
   const said = typeof given === 'string' || typeof given === 'number' ? String(given) : 'missing'
@@ -37,7 +40,7 @@ export const versionIn = (text: string): string => {
   })
 }
 
-/** The add-ons of a document, each made a map of its fields: a word alone is short for its name. */
+/** Returns the spec's add-ons as YAML maps, expanding the shorthand of a bare name. */
 const addonMaps = (document: Document): readonly YAMLMap[] => {
   const given: unknown = document.get('addons')
   if (given === undefined || given === null) return []
@@ -49,7 +52,7 @@ const addonMaps = (document: Document): readonly YAMLMap[] => {
 
 const PackedSchema = z.object(AddonSpecSchema.omit({ pool: true, email: true }).shape)
 
-/** The add-ons of a spec, with the fields that say what they are made of. */
+/** Returns the spec's add-ons, with only the fields that determine their charts and images. */
 export const addonsIn = (text: string): readonly AddonSpec[] => {
   const document = documentOf(text)
   return addonMaps(document).map((item, at) => {
@@ -62,22 +65,27 @@ export const addonsIn = (text: string): readonly AddonSpec[] => {
   })
 }
 
-/** True where a spec has kube-vip keep an address. */
+/** Returns true if the spec has a virtual IP managed by kube-vip. */
 export const hasKubeVip = (text: string): boolean => {
   const vip: unknown = documentOf(text).get('vip')
   return vip !== undefined && !(isMap(vip) && vip.get('by') === 'keepalived')
 }
 
-/** The file of a bundle that has the chart of an add-on. */
+/** Returns the name of an add-on's chart file in a bundle. */
 export const chartName = (addon: string): string => `chart-${addon}.tgz`
 
-/** What a spec gets: files of a release, and contents of the files that its add-ons name. */
+/**
+ * The files that an offline spec refers to: release files, and the contents of the add-ons' manifest files.
+ */
 export type Brought = {
   readonly files: readonly ReleaseFile[]
   readonly beside: Readonly<Record<string, string>>
 }
 
-/** The spec for where the Internet is not, with all that it names in it: everything else stays, comments too. */
+/**
+ * Rewrites a spec for air-gapped use: points it at the bundled artifacts and inlines its manifests.
+ * Everything else is preserved, including comments.
+ */
 export const offlineSpec = (text: string, { files, beside }: Brought): string => {
   const document = documentOf(text)
   document.setIn(['k3s', 'origin'], 'cache')

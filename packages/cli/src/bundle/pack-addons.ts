@@ -9,7 +9,10 @@ import { pullChart } from './pull-chart.ts'
 import type { Arch, ReleaseFile } from './release-files.ts'
 import { MissingTool } from './run-tool.ts'
 
-/** Where to, for which hosts and release of k3s; `beside`: contents of the files that add-ons name. */
+/**
+ * The target folder, host architectures and k3s version. `manifests` holds the contents of the add-ons'
+ * manifest files.
+ */
 export type Packing = {
   readonly folder: string
   readonly archs: readonly Arch[]
@@ -17,12 +20,15 @@ export type Packing = {
   readonly beside: Readonly<Record<string, string>>
 }
 
-/** What is in the folder now, and a line for each thing that is not. */
+/** The files written to the bundle, and one explanation for each item that was skipped. */
 export type Packed = { readonly files: ReleaseFile[]; readonly left: string[] }
 
 type Needs = Partial<Packed> & { readonly images?: readonly string[] }
 
-/** Without a tool the rest is still worth having: hosts may reach a registry of their own. */
+/**
+ * Skips the item if helm or skopeo is missing. The rest of the bundle is still useful, because hosts may have
+ * a private registry.
+ */
 const unlessMissing = (whose: readonly string[], work: Promise<Needs>): Promise<Needs> =>
   work.catch((error: unknown) => {
     if (!(error instanceof MissingTool)) throw error
@@ -57,7 +63,7 @@ const archivesOf = async (io: Io, images: readonly string[], { folder, archs }: 
   return { files }
 }
 
-/** Puts what a spec needs beside k3s into the folder: charts, and the images of add-ons and kube-vip. */
+/** Writes the charts, and the images of add-ons and kube-vip, that a spec needs into the bundle folder. */
 export const packAddons = async (io: Io, spec: string, packing: Packing): Promise<Packed> => {
   const needs = new Map<string, Needs>(hasKubeVip(spec) ? [['vip', { images: [VIP.image] }]] : [])
   for (const addon of addonsIn(spec)) {

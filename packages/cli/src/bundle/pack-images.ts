@@ -8,7 +8,7 @@ import { hashOf } from './download-file.ts'
 import type { Arch, ReleaseFile } from './release-files.ts'
 import { runTool } from './run-tool.ts'
 
-/** The same images make the same archive, so that hosts aren't sent it again. */
+/** Makes the archive reproducible, so that unchanged images aren't sent to hosts again. */
 const SAME_BYTES = ['--sort=name', '--mtime=@0', '--owner=0', '--group=0', '--numeric-owner']
 
 const pull = async (image: string, arch: Arch, layout: string): Promise<void> => {
@@ -21,7 +21,7 @@ const pull = async (image: string, arch: Arch, layout: string): Promise<void> =>
     `docker://${image}`,
     to,
   ])
-  // An image of a single architecture comes whatever was asked for.
+  // skopeo copies a single-architecture image regardless of the requested architecture.
   const has = (await runTool('skopeo', ['inspect', '--format={{.Architecture}}', to])).trim()
   if (has !== arch)
     throw new CliError(1, `${image} is for ${has} alone, and wouldn't start on ${arch}`, {
@@ -30,8 +30,8 @@ const pull = async (image: string, arch: Arch, layout: string): Promise<void> =>
 }
 
 /**
- * Has skopeo fetch images into one archive that k3s loads. Layers that an interrupted try has left aren't
- * fetched again, and nothing is where the folder has the archive of these images.
+ * Pulls images with skopeo into one archive that k3s can load. Reuses layers from an interrupted attempt, and
+ * pulls nothing if the archive for these images already exists.
  */
 export const packImages = async (
   io: Io,

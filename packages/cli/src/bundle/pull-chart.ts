@@ -10,7 +10,10 @@ const sourceOf = ({ chart, version }: AddonSpec, known: Chart): readonly string[
   return chart.startsWith('oci:') ? [chart, ...pinned] : [chart]
 }
 
-/** Has helm fetch the chart of an add-on to a path; gives the images that it needs with its values on a k3s. */
+/**
+ * Pulls an add-on's chart with helm. Returns the images that the chart needs with the add-on's values on the
+ * given k3s version.
+ */
 export const pullChart = async (
   addon: AddonSpec,
   known: Chart,

@@ -2,10 +2,10 @@ import { type Proxies, releaseFile, releaseUrl } from '@drover/protocol'
 import { followRedirects, isPlain } from '@drover/protocol/node'
 import { CliError } from '../cli-error.ts'
 
-/** An architecture as k3s names it. */
+/** A CPU architecture, by k3s's name for it. */
 export type Arch = 'amd64' | 'arm64'
 
-/** A file of a release, or of an add-on, that hosts of an architecture need. */
+/** A k3s release file or add-on file that hosts of one architecture need. */
 export type ReleaseFile = {
   readonly name: string
   readonly kind: 'k3s' | 'images' | 'chart'
@@ -13,7 +13,7 @@ export type ReleaseFile = {
   readonly sha256: string
 }
 
-/** From which release, where releases are, and through which proxies. */
+/** A k3s release to download: its version, the base URL of releases, and the proxies to use. */
 export type Release = { readonly version: string; readonly base: string; readonly proxies: Proxies }
 
 const LIMIT = 30_000
@@ -42,7 +42,7 @@ const readSums = async ({ version, base, proxies }: Release, arch: Arch): Promis
   })
 }
 
-/** The binary and the image archive of a release for an architecture, with the sums that it gives them. */
+/** Lists a release's binary and image archive for one architecture, with their published checksums. */
 export const filesOf = async (release: Release, arch: Arch): Promise<readonly ReleaseFile[]> => {
   const sums = new Map(
     [...(await readSums(release, arch)).matchAll(/^([0-9a-f]{64}) [ *](\S+)$/gm)].map(

@@ -2,17 +2,20 @@ import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
 import { CliError } from '../cli-error.ts'
 
-/** Programs of this machine that know registries and charts, with the proxies and logins of whoever runs them. */
+/** External tools and how to install them. They use the current user's proxy settings and registry logins. */
 const TOOLS = {
   helm: 'https://helm.sh/docs/intro/install',
   skopeo: 'sudo apt install skopeo',
   tar: 'sudo apt install tar',
 } as const
 
-/** One of them isn't installed; the message says how to get it. */
+/** Thrown when an external tool isn't installed. The message says how to install it. */
 export class MissingTool extends Error {}
 
-/** Runs one and gives its output; throws {@link MissingTool}, or a CliError with its last words. */
+/**
+ * Runs an external tool and returns its output. Throws {@link MissingToolError}, or a CliError with the last
+ * lines of its stderr.
+ */
 export const runTool = async (tool: keyof typeof TOOLS, args: readonly string[]): Promise<string> => {
   try {
     return (await promisify(execFile)(tool, args, { maxBuffer: 268_435_456 })).stdout

@@ -16,7 +16,10 @@ const collect = (text: string, before: readonly string[] = []): readonly string[
     .map(nameArgument),
 ]
 
-/** Writes the spec to a new file; one that is there is planned as it is, since a person may have changed it. */
+/**
+ * Writes the spec to a new file. If the file exists, returns its content instead, because the user may have
+ * edited it.
+ */
 const specIn = async (io: Io, file: string, spec: string): Promise<string> => {
   if (existsSync(file)) {
     io.out(

@@ -8,7 +8,7 @@ import { readSpec } from '../read-spec.ts'
 import { jsonText } from '../render/machine.ts'
 import { type PlanDetail, showPlan, STEPS_OPTION } from '../show-plan.ts'
 
-/** What is planned: a spec file, and whether for the release that `stable` or `1.36` means now. */
+/** The spec file to plan. `upgrade` resolves a version such as `stable` or `1.36` to its newest release. */
 type Planned = { readonly file: string; readonly upgrade?: true }
 
 const UPGRADE = [

@@ -5,7 +5,7 @@ import { follow } from '../follow.ts'
 import { showPlan } from '../show-plan.ts'
 import { nameArgument } from './describe.ts'
 
-/** `drover approve FORECAST` and `drover approve host NAME` */
+/** `drover approve PLAN` and `drover approve host NAME` */
 export const approve: CliCommand = (program, io) => {
   program
     .command('approve')

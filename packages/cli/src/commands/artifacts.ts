@@ -46,7 +46,7 @@ const aboutOf = (file: string): Stats => {
   }
 }
 
-/** Files that the cache has already are left out. */
+/** Imports the files of a bundle, skipping those that are already in the cache. */
 const importBundle = async (io: Io, folder: string): Promise<void> => {
   const { files, version, cluster } = readBundle(folder)
   const known = new Set((await io.client().call('artifact.list')).map(({ sha256 }) => sha256))

@@ -37,7 +37,9 @@ async function* readExport(path: string): AsyncGenerator<AuditEntry> {
 
 const headOf = ({ seq, digest }: Pick<AuditHead, 'seq' | 'digest'>): string => `${String(seq)}:${digest}`
 
-/** Goes along the chain; gives its ends, and which of these heads it doesn't have. */
+/**
+ * Verifies the hash chain. Returns its first and last entries, and those of `heads` that it doesn't contain.
+ */
 const walk = async (entries: AsyncIterable<AuditEntry>, heads: readonly string[]) => {
   const seen = { first: null as AuditEntry | null, last: null as AuditEntry | null, lacks: new Set(heads) }
   for await (const entry of entries) {
@@ -49,7 +51,9 @@ const walk = async (entries: AsyncIterable<AuditEntry>, heads: readonly string[]
   return seen
 }
 
-/** The heads that hosts were told from a time on, and words for who was asked. */
+/**
+ * Fetches the audit log heads that hosts have recorded since `from`, with a note on which hosts responded.
+ */
 const askWitnesses = async (io: Io, from: number) => {
   const all = await io.client().call('audit.witnesses', { query: {} })
   const told = all.flatMap(({ host, heads }) =>
@@ -67,7 +71,10 @@ const askWitnesses = async (io: Io, from: number) => {
 
 const NO_WITNESSES = { told: [], words: '' }
 
-/** Lines before the first one were let go of for their age. */
+/**
+ * Throws if a head that a host recorded is missing from the log. Heads before the first entry are ignored,
+ * because old entries are pruned.
+ */
 const refuseLost = (
   lacking: readonly (AuditHead & { readonly host: string })[],
   first: AuditEntry | null,
@@ -86,7 +93,7 @@ const beginsTooLate = ({ seq, at }: AuditEntry, now: number): boolean =>
 
 type Check = { readonly file: string | undefined; readonly head: string | undefined; readonly from: number }
 
-/** The chain is checked here, so that it doesn't rest on the coordinator's word. */
+/** Verifies the hash chain locally, so that the result doesn't depend on trusting the coordinator. */
 const verify = async (io: Io, { file, head, from }: Check): Promise<void> => {
   const { told, words } = file === undefined ? await askWitnesses(io, from) : NO_WITNESSES
   const heads = [...told.map(headOf), ...(head === undefined ? [] : [head])]

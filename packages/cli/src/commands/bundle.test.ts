@@ -33,7 +33,10 @@ type Held = {
 }
 const held = {} as Held
 
-/** A part of a file from where it is asked for; cut off once some of it is on the disk. */
+/**
+ * Serves a file from the requested offset. With `cutAt`, drops the connection once part of the file is on
+ * disk.
+ */
 const serveFile = async (request: IncomingMessage, response: ServerResponse, name: string): Promise<void> => {
   const { range = '' } = request.headers
   const bytes = held.files[name] ?? Buffer.alloc(0)
@@ -54,7 +57,7 @@ const serve = async (request: IncomingMessage, response: ServerResponse): Promis
 }
 
 beforeEach(async () => {
-  // Without helm and skopeo: with them it is tried in the lab.
+  // Hide helm and skopeo. The lab tests cover bundling with them.
   vi.stubEnv('PATH', '/nonexistent')
   Object.assign(held, {
     folder: mkdtempSync(join(tmpdir(), 'drover-bundle-')),

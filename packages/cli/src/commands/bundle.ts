@@ -21,7 +21,7 @@ type Options = {
 
 const MB = 1_000_000
 
-/** Says after each tenth how far a file is. */
+/** Prints download progress after each tenth of a file. */
 const teller = (io: Io, name: string): ((bytes: number, total: number | null) => void) => {
   let told = 0
   return (bytes, total) => {
@@ -49,7 +49,7 @@ const fetchInto = async (
   await downloadFile({ url, path, sha256: file.sha256 }, about)
 }
 
-/** `drover bundle -f SPEC`: all that hosts without the Internet need, in one folder. */
+/** `drover bundle -f SPEC`: downloads everything that air-gapped hosts need into one folder. */
 export const bundle: CliCommand = (program, io) => {
   program
     .command('bundle')

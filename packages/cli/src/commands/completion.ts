@@ -16,7 +16,10 @@ export const completion: CliCommand = (program, io) => {
     .action((shell: keyof typeof COMPLETION_SCRIPTS) => io.out(COMPLETION_SCRIPTS[shell]))
 }
 
-/** `drover __complete -- WORDS…`: what the scripts ask; a word and what it is on each line. */
+/**
+ * `drover __complete -- WORDS…`: called by the completion scripts. Prints one candidate and its description
+ * per line.
+ */
 export const completeWords: CliCommand = (program, io) => {
   program
     .command('__complete', { hidden: true })
@@ -51,8 +54,8 @@ const SECOND: Readonly<Record<string, keyof typeof LISTS>> = {
 }
 
 /**
- * Names of what exists; none where the coordinator cannot be asked, and never one that a shell could take for
- * more: the shapes of the routes let none through.
+ * Fetches resource names for completion, or none if the coordinator is unreachable. The routes' response
+ * schemas ensure that names contain no shell metacharacters.
  */
 const nameSource =
   (io: Io): NameSource =>

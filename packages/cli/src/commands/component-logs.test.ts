@@ -83,7 +83,7 @@ describe('logs --component', () => {
 describe('logs --follow', () => {
   const END = new Error('the end of this test')
 
-  /** Follows until the answers are at an end. */
+  /** Runs `logs --follow` until the fake responses run out. */
   const follow = async (answers: Readonly<Record<string, unknown>>, ...flags: readonly string[]) => {
     const io = createFakeIo({ answers })
     const argv = ['logs', 'home', '--component', 'etcd', '--follow', ...flags]

@@ -16,7 +16,7 @@ import { statusText } from '../render/status.ts'
 import { whatIfText } from '../render/what-if.ts'
 import { type PlanDetail, planText, STEPS_OPTION } from '../show-plan.ts'
 
-/** A name given on the command line; a bad one is a usage error before anything is asked. */
+/** Validates a name argument. An invalid name is a usage error, raised before any request is sent. */
 export const nameArgument = (text: string): string => {
   const parsed = NameSchema.safeParse(text)
   if (!parsed.success)
@@ -27,7 +27,9 @@ export const nameArgument = (text: string): string => {
   return parsed.data
 }
 
-/** What can be described, each with how it is read and what is said of it. */
+/**
+ * The kinds of resource that `drover describe` supports, each with a function that fetches and renders it.
+ */
 const KINDS = {
   host: async (io: Io, name: string) => {
     const host = await io.client().call('host.read', { params: { name } })

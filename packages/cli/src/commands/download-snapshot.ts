@@ -7,12 +7,12 @@ import { CliError } from '../cli-error.ts'
 import type { Io } from '../io.ts'
 import { sizeText } from '../render/listings.ts'
 
-/** A snapshot of which the coordinator has a copy, and the file that it goes to. */
+/** A snapshot that the coordinator has a backup of, and the file to save it to. */
 export type SnapshotDownload = { readonly cluster: string; readonly name: string; readonly to: string }
 
 /**
- * Brings the opened copy of a snapshot to a new file of the caller's alone (0600); it has its name only once
- * it is whole and right.
+ * Downloads a snapshot's decrypted backup to a new file with mode 0600. The file appears under its final name
+ * only when it is complete and its checksum matches.
  */
 export const downloadSnapshot = async (io: Io, { cluster, name, to }: SnapshotDownload): Promise<void> => {
   if ((await stat(to).catch(() => null)) !== null)

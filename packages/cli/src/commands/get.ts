@@ -28,7 +28,7 @@ import { versionListing } from '../render/versions.ts'
 import { nameArgument } from './describe.ts'
 import { minutesOf } from './install-line.ts'
 
-/** What is listed: of one cluster, and from where, as far as that was said. */
+/** Optional filters for a list: cluster, source address and time. */
 type Asked = {
   readonly cluster?: string | undefined
   readonly from?: string | undefined
@@ -130,7 +130,7 @@ const showDialled = async (io: Io, output: Output, { cluster, from }: Asked): Pr
     })
 }
 
-/** All tokens, with whose they are where they are a person's. */
+/** Fetches all tokens, adding the owner and cluster to API tokens. */
 const tokensOf = async (io: Io): Promise<readonly TokenShown[]> => {
   const client = io.client()
   const [all, access] = await Promise.all([client.call('token.list'), client.call('access.list')])
@@ -143,7 +143,7 @@ const tokensOf = async (io: Io): Promise<readonly TokenShown[]> => {
   })
 }
 
-/** What may be listed of one cluster alone. */
+/** The lists that can be filtered by cluster. */
 const OF_CLUSTER: readonly string[] = [
   'runs',
   'snapshots',
@@ -156,7 +156,7 @@ const OF_CLUSTER: readonly string[] = [
   'audit',
 ]
 
-/** What was given that this list doesn't take. */
+/** Rejects arguments and flags that the requested list doesn't support. */
 const refuseOthers = (what: string, cluster: string | undefined, { from, dial, since }: Options): void => {
   if (since !== undefined && what !== 'audit')
     throw new CliError(2, `--since is only for audit: drover get audit --since ${since}`)

@@ -28,7 +28,7 @@ import { status } from './status.ts'
 import { cancel, pause, resume, retry } from './steer.ts'
 import { token } from './token.ts'
 
-/** Every verb, in the order of the help. */
+/** All commands, in the order that the help lists them. */
 export const COMMANDS: readonly CliCommand[] = [
   init,
   login,

@@ -35,7 +35,10 @@ const collect = (text: string, before: readonly string[]): readonly string[] => 
   return [...before, url]
 }
 
-/** `drover init --advertise URL…`: keys, first API token and profile, on the coordinator itself. */
+/**
+ * `drover init --advertise URL…`: creates the keys, the first API token and the profile. Runs on the
+ * coordinator's machine.
+ */
 export const init: CliCommand = (program, io) => {
   program
     .command('init')
@@ -77,8 +80,8 @@ export const init: CliCommand = (program, io) => {
 }
 
 /**
- * `drover login`: writes the profile from what `drover token create` or `drover-coordinator recover` printed,
- * on any machine, and says who one is.
+ * `drover login`: writes the profile from the output of `drover token create` or `drover-coordinator
+ * recover`, and prints the user's identity. Works on any machine.
  */
 export const login: CliCommand = (program, io) => {
   program
@@ -103,7 +106,7 @@ export const login: CliCommand = (program, io) => {
 
 const PASTE = 'To log in as someone else, paste the line that you were given; to stay, press Enter: '
 
-/** Says who one is by the profile that there is; false where it doesn't work. */
+/** Prints the identity of the existing profile. Returns false if that profile doesn't work. */
 const tellWho = async (io: Io): Promise<boolean> => {
   try {
     const own = await readOwn(io.client())
@@ -132,13 +135,16 @@ const keep = async (io: Io, answer: z.infer<typeof AnswerSchema>): Promise<void>
   )
 }
 
-/** A new machine belongs to no cluster yet: whoever has a token for one alone, or may only look, adds none. */
+/**
+ * Suggests adding hosts only if the token allows it. A new host belongs to no cluster, so viewers and
+ * cluster-scoped tokens can't add one.
+ */
 const nextFor = (own: Access | null): string =>
   own === null || (hasRight(own.role, 'operate') && own.cluster === null)
     ? 'Next, create an install line and run it on each new machine:\n  drover install-line --count 2'
     : 'Next, see how things are:\n  drover status'
 
-/** Waits for the coordinator to answer, and gives the epoch that it is in. */
+/** Waits until the coordinator responds, and returns its epoch. */
 const awaitHealth = async (io: Io, profile: Profile): Promise<number> => {
   const began = io.now()
   for (;;) {
@@ -157,5 +163,5 @@ const run = (command: string, args: readonly string[]): string => {
   throw new CliError(1, `${command} ${args[0] ?? ''} failed: ${done.error?.message ?? done.stderr.trim()}`)
 }
 
-/** Whoever pastes the whole command means the JSON in it. */
+/** Extracts the JSON object from the input, because users may paste the entire command around it. */
 const jsonOf = (text: string): unknown => readJson(text.slice(text.indexOf('{'), text.lastIndexOf('}') + 1))

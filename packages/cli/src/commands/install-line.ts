@@ -6,7 +6,7 @@ import type { CliCommand } from '../command.ts'
 
 const collect = (text: string, before: readonly string[]): readonly string[] => [...before, text]
 
-/** Minutes of `30m`, `2h` or `1d`; anything else is a usage error. */
+/** Converts `30m`, `2h` or `1d` to minutes. Anything else is a usage error. */
 export const minutesOf = (text: string): number => {
   const [, digits = '', unit = ''] = /^([1-9][0-9]{0,4})([mhd])$/.exec(text) ?? []
   const factor = { m: 1, h: 60, d: 1440 }[unit]
@@ -15,7 +15,7 @@ export const minutesOf = (text: string): number => {
   return Number(digits) * factor
 }
 
-/** A whole number from 1 to 1000; anything else is a usage error. */
+/** Parses an integer from 1 to 1000. Anything else is a usage error. */
 const countOf = (text: string): number => {
   const count = /^[0-9]{1,4}$/.test(text) ? Number(text) : 0
   if (count < 1 || count > 1000)
@@ -23,7 +23,7 @@ const countOf = (text: string): number => {
   return count
 }
 
-/** What is wrong with one flag, in its own words. */
+/** Turns a schema validation issue into a message about the corresponding flag. */
 const faultOf = (
   issue: { readonly path: readonly PropertyKey[]; readonly message: string } | undefined,
   options: Options,
@@ -59,7 +59,7 @@ type Hosts = {
 }
 type Options = Hosts & { count: string; for: string; quiet?: boolean }
 
-/** `drover install-line`: one line that enrols the host it is pasted on. */
+/** `drover install-line`: prints a join command, which enrols the host that it is run on. */
 export const installLine: CliCommand = (program, io) => {
   program
     .command('install-line')

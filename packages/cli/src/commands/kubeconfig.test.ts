@@ -17,7 +17,7 @@ const TWO: Cluster = {
   ],
 }
 
-/** A coordinator that gives the text of a kubeconfig, sealed to whoever asks. */
+/** Fakes a coordinator that returns a kubeconfig, encrypted to the key in the request. */
 const answering = (cluster: Cluster, text: string | null): FakeIo => {
   const shown = {
     id: REQUEST,

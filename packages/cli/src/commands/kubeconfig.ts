@@ -14,7 +14,10 @@ const PATIENCE = 60_000
 
 type Options = { readonly server?: string }
 
-/** k3s renews its own certificate, but nobody can renew the copy in a file that was given out. */
+/**
+ * Prints when the kubeconfig's certificate expires. k3s renews its own certificate, but not the copy in an
+ * exported file.
+ */
 const sayEnd = (io: Io, name: string, text: string): void => {
   const end = kubeconfigEnd(text)
   if (end !== null)
@@ -22,8 +25,8 @@ const sayEnd = (io: Io, name: string, text: string): void => {
 }
 
 /**
- * Says so where the only address in the kubeconfig is that of a server that is away; that it cannot be asked
- * takes nothing from the kubeconfig.
+ * Warns if the kubeconfig's only address is that of an offline server. A failed lookup is ignored, because
+ * the kubeconfig is still valid.
  */
 const warnOfAway = async (io: Io, name: string): Promise<void> => {
   const cluster = await io
@@ -42,8 +45,8 @@ const warnOfAway = async (io: Io, name: string): Promise<void> => {
 }
 
 /**
- * `drover kubeconfig CLUSTER [--server HOST]`: sealed on the server to a key that this process makes and
- * forgets.
+ * `drover kubeconfig CLUSTER [--server HOST]`: the server encrypts the kubeconfig to an ephemeral key that
+ * only this process has.
  */
 export const kubeconfig: CliCommand = (program, io) => {
   program

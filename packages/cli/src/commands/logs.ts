@@ -60,7 +60,10 @@ export const logs: CliCommand = (program, io) => {
     )
 }
 
-/** People give the name of a cluster, too: its hosts have logs only by component. */
+/**
+ * Adds a hint if the user gave a cluster name instead of a host name, because cluster logs need
+ * `--component`.
+ */
 const withHint = async (io: Io, name: string, error: unknown): Promise<unknown> => {
   if (!isUnknown(error)) return error
   const cluster = await unlessUnknown(() => io.client().call('cluster.read', { params: { name } }))

@@ -9,7 +9,7 @@ import { recoveryText } from '../render/recovery.ts'
 type Options = { readonly yes?: boolean; readonly output: string }
 
 const confirm = async (io: Io, report: Recovery, { yes, output }: Options): Promise<Recovery> => {
-  // With -o json, standard output holds one document: the result.
+  // With -o json, standard output must contain only the result document.
   const print = output === 'json' ? io.err : io.out
   print(`${recoveryText(report)}\n`)
   const answer = yes === true ? 'yes' : await io.ask('Turn them on? Paused runs stay paused. [y/N] ')

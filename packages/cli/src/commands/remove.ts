@@ -36,7 +36,7 @@ export const remove: CliCommand = (program, io) => {
     })
 }
 
-/** Hosts that came in by the token stay; only what it still could do ends. */
+/** Revokes a token. Hosts that already enrolled with it are unaffected. */
 const revoke = async (io: Io, id: string): Promise<void> => {
   if (!/^[a-z2-7]{10}$/.test(id))
     throw new CliError(2, `${id} isn't the ID of a token`, { remedy: 'List them with drover get tokens' })
@@ -50,7 +50,7 @@ const revoke = async (io: Io, id: string): Promise<void> => {
     )
 }
 
-/** A file by its name or, where several have it, by the beginning of its hash. */
+/** Removes a cached file by name, or by a prefix of its hash if the name is ambiguous. */
 const removeArtifact = async (io: Io, given: string): Promise<void> => {
   const client = io.client()
   const found = (await client.call('artifact.list')).filter(

@@ -13,10 +13,12 @@ import { downloadSnapshot } from './download-snapshot.ts'
 
 const EVERY = 500
 const PATIENCE = 600_000
-/** How long a host may take to report what it has just taken. */
+/** How long to wait for a host to report a snapshot that it has just taken. */
 const LISTED = 20_000
 
-/** The name of a snapshot given on the command line; a bad one is a usage error before anything is asked. */
+/**
+ * Validates a snapshot name argument. An invalid name is a usage error, raised before any request is sent.
+ */
 export const snapshotArgument = (text: string): string => {
   const parsed = SnapshotNameSchema.safeParse(text)
   if (!parsed.success)
@@ -87,7 +89,7 @@ const takeNow = async (io: Io, cluster: string, name: string | undefined): Promi
   io.out(await takenText(io, cluster, snapshotOfRequest(RequestIdSchema.parse(asked.id))))
 }
 
-/** The host reports what it has some moments later; where that takes long, the name alone is told. */
+/** Waits for the host to report the new snapshot and describes it. On timeout, gives only its name. */
 const takenText = async (io: Io, cluster: string, name: string): Promise<string> => {
   const began = io.now()
   for (;;) {
@@ -117,7 +119,10 @@ const deleteOne = async (
   if (options.wait === true || io.isTerminal) await follow(io, run.id, forecast)
 }
 
-/** No host has it any more: nothing has to be done on one, and there may be no cluster to plan for. */
+/**
+ * Returns true if no host has the snapshot any more. Deleting it then needs no plan, and its cluster may no
+ * longer exist.
+ */
 const isOnlyCopied = async (io: Io, cluster: string, name: string): Promise<boolean> => {
   const all = await io.client().call('snapshot.list')
   const found = all.filter((one) => one.cluster === cluster && one.name === name)

@@ -42,7 +42,7 @@ const textOf = async (io: Io, name: string | undefined): Promise<string> => {
   ].join('\n')
 }
 
-/** Each cluster with its sentence. */
+/** Fetches the clusters and adds the health summary to each. */
 const answered = async (io: Io, name: string | undefined): Promise<readonly object[]> => {
   const [clusters, live] = [await clustersOf(io, name), await readLive(io)]
   return clusters.map((cluster) => ({ ...cluster, ...(live && { answer: answerOf(live, cluster.name) }) }))
@@ -51,8 +51,8 @@ const answered = async (io: Io, name: string | undefined): Promise<readonly obje
 type Findings = RouteAnswer<'finding.list'>
 
 /**
- * What belongs to no cluster; nothing where the coordinator is too old to say, or the token is for one
- * cluster.
+ * Fetches the findings that belong to no cluster. Returns none if the coordinator is too old or the token is
+ * scoped to one cluster.
  */
 const findHere = async (io: Io): Promise<Findings> =>
   io

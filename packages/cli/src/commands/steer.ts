@@ -37,7 +37,7 @@ export const pause: CliCommand = (program, io) => {
 
 const WAIT = ['--wait', 'follow the run until it ends'] as const
 
-/** Says how a run that goes on is now, and follows it if that is wanted. */
+/** Prints the state of a resumed run, and follows it if `--wait` was given. */
 const goesOn = async (io: Io, run: RunShown, { wait }: { readonly wait?: boolean }): Promise<void> => {
   io.out(`Run ${run.id} is now ${run.state}.\n`)
   if (wait !== true) return

@@ -72,6 +72,6 @@ const bodyOf = ({ role, name, cluster, ...wanted }: Wanted): AccessBody => {
   )
 }
 
-/** The shell's own `echo` is no process, so the token is in nobody's arguments. */
+/** `echo` is a shell builtin, so the token doesn't appear in any process's arguments. */
 const loginLine = ({ access: _access, ...login }: Login): string =>
   `echo '${JSON.stringify(login).replaceAll("'", String.raw`\u0027`)}' | drover login`

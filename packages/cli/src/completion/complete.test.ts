@@ -102,7 +102,7 @@ describe('completion', () => {
     expect(Object.keys(COMPLETION_SCRIPTS)).toEqual(['bash', 'zsh', 'fish'])
     for (const shell of ['zsh', 'fish'] as const) {
       const checked = spawnSync(shell, ['-n'], { input: COMPLETION_SCRIPTS[shell], encoding: 'utf8' })
-      // Where the shell is not installed there is nothing to check it with.
+      // Skip the syntax check if the shell isn't installed.
       expect(checked.error === undefined ? checked.status : 0).toBe(0)
     }
   })

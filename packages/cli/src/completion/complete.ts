@@ -1,9 +1,12 @@
 import type { Argument, Command, Option } from 'commander'
 
-/** One thing that could stand where the cursor is. */
+/** A word that could be inserted at the cursor, with its description. */
 export type Candidate = { readonly word: string; readonly about: string }
 
-/** Names for an argument: by command, its position, and the words before it. */
+/**
+ * Looks up resource names for a positional argument, given the command, the position and the preceding
+ * arguments.
+ */
 export type NameSource = (
   command: string,
   position: number,
@@ -11,8 +14,8 @@ export type NameSource = (
 ) => Promise<readonly string[]>
 
 /**
- * What could stand at the end of a command line: `words` without the program's name, the last one as far as
- * it is typed.
+ * Returns the completions for the last, partly typed word of a command line. `words` excludes the program
+ * name.
  */
 export const complete = async (
   program: Command,
@@ -31,7 +34,7 @@ export const complete = async (
   return command === undefined ? [] : inCommand(command, rest, names)
 }
 
-/** bash gives `--output=j` as three words. */
+/** bash splits `--output=j` into three words. */
 const joinEquals = (words: readonly string[]): readonly string[] =>
   words.filter((word, index) => !(word === '=' && /^--[a-z]/.test(words[index - 1] ?? '')))
 

@@ -1,4 +1,7 @@
-/** What a shell is told to do for TAB: it asks `drover __complete`; nothing that was typed is ever evaluated. */
+/**
+ * The tab completion script for each shell. The scripts call `drover __complete` and never evaluate typed
+ * text.
+ */
 export const COMPLETION_SCRIPTS: Readonly<Record<'bash' | 'zsh' | 'fish', string>> = {
   bash: String.raw`# Load it: source <(drover completion bash)
 _drover() {

@@ -9,7 +9,7 @@ const stateOf = ({ applied, ready, changedOn }: Addon): string => {
   return applied ? 'not ready' : 'not applied'
 }
 
-/** What runs on a cluster because its spec says so, one line each; none where that is nothing. */
+/** Renders a cluster's add-ons as a table. Returns no lines if it has none. */
 export const addonLines = ({ addons = [] }: Pick<Cluster, 'addons'>): readonly string[] =>
   addons.length === 0
     ? []

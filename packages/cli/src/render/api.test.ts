@@ -7,7 +7,7 @@ import { apiLines } from './api.ts'
 const [member] = CLUSTER.members
 if (member === undefined) throw new Error('the cluster has a member')
 
-/** Two servers, of which kubeconfigs name the first. */
+/** Builds a cluster of two servers. Kubeconfigs point to the first. */
 const withFirst = (first: Partial<typeof member>, more: Partial<Cluster> = {}): Cluster => ({
   ...CLUSTER,
   members: [

@@ -3,24 +3,30 @@ import { isEndpoint } from '@drover/protocol/say'
 
 type Member = Cluster['members'][number]
 
-/** True where the server itself says that its k3s runs and its etcd member is healthy. */
+/** Returns true if the server is online and reports a running k3s and a healthy etcd member. */
 const isAnswering = ({ etcd }: Cluster, { host, role, online, k3s }: Member): boolean =>
   role === 'server' &&
   online &&
   k3s === 'active' &&
   etcd?.members.find((member) => member.host === host)?.healthy !== false
 
-/** Silent is not down: k3s still runs there as long as the other servers see its Node Ready. */
+/**
+ * An unreachable host isn't necessarily down: its k3s counts as running while the other servers see its Node
+ * as Ready.
+ */
 const isDown = (cluster: Cluster, member: Member): boolean =>
   member.online ? !isAnswering(cluster, member) : member.node !== 'ready'
 
-/** The server that kubeconfigs point to, where its API is down although that of the cluster is up. */
+/**
+ * Returns the server that kubeconfigs point to if it is down while the cluster's API is up, and null
+ * otherwise.
+ */
 export const lostEndpoint = (cluster: Cluster): Member | null =>
   cluster.api === 'up'
     ? (cluster.members.find((member) => isEndpoint(cluster, member) && isDown(cluster, member)) ?? null)
     : null
 
-/** What to do where no server has the shared address, and where several have it, by what keeps it. */
+/** Remedies for a virtual IP that no server or several servers hold, per VIP provider. */
 const REMEDIES = {
   'kube-vip': {
     none: 'kubectl logs -n kube-system daemonset/kube-vip says why',
@@ -32,7 +38,10 @@ const REMEDIES = {
   },
 } as const
 
-/** How to get a kubeconfig for a server that answers; nothing where none is known to. */
+/**
+ * Explains how to get a kubeconfig for a working server. Returns an empty string if no server is known to
+ * work.
+ */
 const insteadOf = (cluster: Cluster): string => {
   const other = cluster.members.find((member) => isAnswering(cluster, member))
   return other === undefined
@@ -40,7 +49,7 @@ const insteadOf = (cluster: Cluster): string => {
     : `. For a kubeconfig that works: drover kubeconfig ${cluster.name} --server ${other.host}`
 }
 
-/** What is wrong where not just one server has the address that they share, and what to do. */
+/** Describes the problem and its remedy if the virtual IP isn't held by exactly one server. */
 const sharedFault = (cluster: Cluster): string | null => {
   const { vip, api, spec } = cluster
   if (vip === undefined || api !== 'up' || vip.hosts.length === 1) return null
@@ -51,8 +60,8 @@ const sharedFault = (cluster: Cluster): string | null => {
 }
 
 /**
- * How the API of a cluster is and by which address it answers; in a second line what is wrong with the one
- * that kubeconfigs have, and how to get others.
+ * Renders the API's state and a working address. If the address in kubeconfigs doesn't work, a second line
+ * says why and how to get a new kubeconfig.
  */
 export const apiLines = (cluster: Cluster): readonly [string, ...string[]] => {
   const lost = lostEndpoint(cluster)

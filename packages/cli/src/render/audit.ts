@@ -7,7 +7,7 @@ const outcomeOf = ({ outcome, why }: AuditEntry): string => {
   return why === null ? outcome : `${outcome}: ${why}`
 }
 
-/** Who did what. */
+/** Columns of `get audit`. */
 export const AUDIT_LISTING: Listing<AuditEntry> = {
   name: ({ seq }) => String(seq),
   none: 'Nobody has done anything in that time; --since 30d looks further back.',

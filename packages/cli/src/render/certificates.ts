@@ -2,7 +2,7 @@ import type { CertificatesShown } from '@drover/protocol'
 import { span } from '@drover/protocol/say'
 import type { Listing, Output } from './output.ts'
 
-/** What uses a certificate, in the words of the list. */
+/** The table label for each kind of certificate user. */
 const USES: Readonly<Record<CertificatesShown['use'], string>> = {
   k3s: 'k3s',
   api: 'API, port 6443',
@@ -15,7 +15,7 @@ const UNKNOWN = {
   'not-told': 'unknown: not reported yet',
 } as const
 
-/** A day as `2027-03-01`, in UTC. */
+/** Formats a time as a UTC date, e.g. `2027-03-01`. */
 export const dayOf = (at: number): string => new Date(at).toISOString().slice(0, 10)
 
 const ends = ({ endsAt, unknown }: CertificatesShown): string =>
@@ -26,7 +26,7 @@ const left = ({ endsAt }: CertificatesShown, now: number): string => {
   return endsAt > now ? span(endsAt - now) : `ended ${span(now - endsAt)} ago`
 }
 
-/** For `wide`, each certificate by itself. */
+/** Returns the table rows. Wide output has one row per certificate file. */
 export const certificateRows = (
   all: readonly CertificatesShown[],
   output: Output,
@@ -39,7 +39,7 @@ export const certificateRows = (
       )
     : all
 
-/** Columns of `get certificates`; what is left counts from `now` (ms). */
+/** Columns of `get certificates`. The remaining validity is measured from `now` (ms). */
 export const certificateListing = (now: number): Listing<CertificatesShown> => ({
   name: ({ cluster, host, use }) => [cluster, host, use].filter((part) => part !== null).join('/'),
   none: 'No certificates yet.',

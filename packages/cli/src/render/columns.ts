@@ -4,15 +4,17 @@ import { cleanLine } from '../clean-text.ts'
 type Rows = readonly (readonly string[])[]
 
 const GAP = 2
-/** So much of a terminal's width the last column has at least, which holds the sentences. */
+/** The minimum share of the terminal width for the last column, which holds the message text. */
 const SENTENCE = 0.5
 
-/** A number stays with its unit, and the five parts of a cron expression stay together. */
+/**
+ * Splits text into words, keeping a number with its unit and the five fields of a cron expression together.
+ */
 const WORDS = /\(?(?:[\d*][\d*/,-]* ){4}[\d*]\S*|\d+ (?:s|ms|min|h|d|[kMG]B)\b\S*|\S+/g
 
 const wordsOf = (text: string): readonly string[] => text.match(WORDS) ?? []
 
-/** A word in pieces of at most `width` columns. */
+/** Splits a word into chunks of at most `width` columns. */
 const pieces = (word: string, width: number): readonly string[] => {
   const all = ['']
   for (const char of word) {
@@ -23,7 +25,7 @@ const pieces = (word: string, width: number): readonly string[] => {
   return all
 }
 
-/** A text as lines of at most `width` columns, broken at blanks; a longer word is cut. */
+/** Wraps text at spaces into lines of at most `width` columns. Longer words are split. */
 export const wrapWords = (text: string, width: number): readonly string[] => {
   if (stringWidth(text) <= width) return [text]
   const lines: string[] = []
@@ -35,7 +37,7 @@ export const wrapWords = (text: string, width: number): readonly string[] => {
   return lines
 }
 
-/** The widest of each column: of its cells, or of their longest words. */
+/** Returns the maximum of `widthOf` over the cells of each column. */
 const widest = (rows: Rows, widthOf: (cell: string) => number): number[] =>
   Array.from({ length: Math.max(0, ...rows.map((row) => row.length)) }, (_, at) =>
     Math.max(...rows.map((row) => widthOf(row[at] ?? ''))),
@@ -43,14 +45,14 @@ const widest = (rows: Rows, widthOf: (cell: string) => number): number[] =>
 
 const wordWidth = (text: string): number => Math.max(0, ...wordsOf(text).map((word) => stringWidth(word)))
 
-/** How wide rows are that nothing is broken in. */
+/** Returns the width that the rows need without wrapping. */
 export const widthOfRows = (rows: Rows): number => {
   const widths = widest(rows, stringWidth)
   return widths.reduce((sum, width) => sum + width, GAP * Math.max(0, widths.length - 1))
 }
 
 /**
- * The columns made narrower, the widest first and none below its longest word, until the last one has its
+ * Narrows the columns, widest first and never below their longest word, until the last column has its minimum
  * share.
  */
 const widthsOf = (rows: Rows, total: number): readonly number[] => {
@@ -70,8 +72,8 @@ const widthsOf = (rows: Rows, total: number): readonly number[] => {
 }
 
 /**
- * Rows whose cells line up. In a terminal of so many columns a long cell goes on below itself; without one
- * (0) a row is a line, however long, so that it can be searched.
+ * Aligns rows in columns, wrapping long cells to fit the terminal width `total`. With 0 (no terminal), each
+ * row stays on one line so that it can be searched.
  */
 export const inColumns = (rows: Rows, total: number): readonly string[] => {
   const clean = rows.map((row) => row.map(cleanLine))

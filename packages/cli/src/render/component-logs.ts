@@ -3,7 +3,7 @@ import { cleanLine } from '../clean-text.ts'
 
 type Entry = { readonly at: number; readonly host: string; readonly mark: string; readonly text: string }
 
-/** Lines of logs by their time, each with its host; `-- … --` says where some are missing. */
+/** Renders log lines in time order, each with its host. A `-- … --` line marks a gap. */
 export const logText = ({ lines, gaps }: Pick<ComponentLogs, 'lines' | 'gaps'>): string => {
   const entries: readonly Entry[] = [
     ...gaps.map(({ at, host, said }) => ({ at, host, mark: ' ', text: `-- ${render(said)} --` })),
@@ -19,6 +19,6 @@ export const logText = ({ lines, gaps }: Pick<ComponentLogs, 'lines' | 'gaps'>):
     .join('')
 }
 
-/** The hosts that gave no lines, each with the reason. */
+/** Lists the hosts that returned no log lines, with the reason. */
 export const missingText = ({ missing }: Pick<ComponentLogs, 'missing'>): string =>
   missing.map(({ host, said }) => `no lines from ${host}: ${cleanLine(render(said))}\n`).join('')

@@ -1,6 +1,6 @@
 import stringWidth from 'string-width'
 
-/** A line cut to so many columns of a terminal, with … where something is missing. */
+/** Truncates a line to the given number of terminal columns, ending it with … if it was too long. */
 export const cutLine = (line: string, columns: number): string => {
   if (stringWidth(line) <= columns) return line
   let kept = ''

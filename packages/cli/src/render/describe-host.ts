@@ -5,7 +5,7 @@ import { inColumns } from './columns.ts'
 import { faultRows } from './host-checks.ts'
 import { etcdWord } from './listings.ts'
 
-/** Everything known of a host, each section with its age. */
+/** Renders `describe host`: everything known about a host, with the age of each section. */
 export const describeHost = (
   host: Host,
   { now, checks }: { readonly now: number; readonly checks: HostChecks | null },

@@ -26,7 +26,7 @@ const tookOf = ({ orders }: StepLine, now: number): string => {
   return span(Math.max(...orders.map(({ endedAt }) => endedAt ?? now)) - began)
 }
 
-/** Every order that was sent, in its time: each attempt, how it ended, and what came back. */
+/** Lists every order that was sent, in time order, with its attempt number, result and output. */
 const orderLines = (run: RunShown, now: number): readonly string[] =>
   run.orders.flatMap((order) => {
     const detail = order.detail === '' ? '' : `: ${order.detail}`
@@ -40,7 +40,10 @@ const orderLines = (run: RunShown, now: number): readonly string[] =>
     ]
   })
 
-/** A run with all steps of its plan and how far each is; `steps`: order by order. */
+/**
+ * Renders `describe run`: every step of the run's plan and its progress. With `steps`, lists each order
+ * separately.
+ */
 export const describeRun = (run: RunShown, forecast: ForecastShown, view: View): string => {
   const { now, columns, steps } = view
   const lines = stepLines(forecast, run)

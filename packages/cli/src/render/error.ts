@@ -2,7 +2,7 @@ import type { Fault } from '@drover/protocol'
 import { cleanLine, cleanText } from '../clean-text.ts'
 import type { CliError } from '../cli-error.ts'
 
-/** What a command ended with, for people: each fault on a line, what happened, what to do next. */
+/** Renders a command's error: one line per validation fault, then the message, then the remedy. */
 export const errorText = (error: CliError): string =>
   [
     ...error.faults.map(faultText),

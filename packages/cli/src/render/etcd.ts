@@ -32,7 +32,7 @@ const memberListing = (now: number): Listing<Member> => ({
   ],
 })
 
-/** What may be lost, in words, with the arithmetic. */
+/** Explains how many servers etcd can lose, with the voter and quorum counts. */
 export const toleranceText = ({ voters, healthy, quorum, tolerates }: EtcdShown): string => {
   const has = `${String(healthy)} of ${String(voters)} voters are healthy, and ${String(quorum)} must agree`
   if (voters === 0 || healthy < quorum) return `${has}: the cluster can't accept writes.\n`
@@ -40,8 +40,8 @@ export const toleranceText = ({ voters, healthy, quorum, tolerates }: EtcdShown)
 }
 
 /**
- * The members of a cluster's etcd as a list, with what may be lost in the last line; JSON and YAML hold all
- * that the API gave.
+ * Renders `get members`: the etcd members, followed by the fault tolerance. JSON and YAML contain the full
+ * API response.
  */
 export const membersText = (etcd: EtcdShown, output: Output, now: number): string => {
   if (output === 'json') return jsonText(etcd)
@@ -50,7 +50,7 @@ export const membersText = (etcd: EtcdShown, output: Output, now: number): strin
   return cleanText(output === 'name' ? list : `${list}${toleranceText(etcd)}`)
 }
 
-/** The members as a part of a cluster's description; empty on SQLite. */
+/** Renders the etcd section of `describe cluster`. Empty for SQLite clusters. */
 export const etcdText = ({ etcd }: Pick<Cluster, 'etcd'>, now: number): string => {
   if (etcd === null) return ''
   const timing = `heartbeat ${String(etcd.heartbeatMs)} ms, election timeout ${String(etcd.electionMs)} ms\n`

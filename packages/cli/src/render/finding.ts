@@ -5,14 +5,17 @@ type Finding = ForecastShown['findings'][number]
 const LEVELS = { fatal: 'ERROR', asks: 'WARNING', note: 'info' } as const
 const RANK = { note: 0, asks: 1, fatal: 2 } as const
 
-/** What interrupts the API and has no way back is a warning, although the spec asks for it. */
+/**
+ * Raises the SQLite-to-etcd migration to a warning even though the spec requests it, because it interrupts
+ * the API and can't be undone.
+ */
 const levelOf = ({ level, said }: Finding): Finding['level'] =>
   said.code === 'finding.to-etcd' ? 'asks' : level
 
 /**
- * Findings for people, alike ones together and the gravest last, where a terminal is read from: how grave it
- * is, what was found, and in a row of its own what to do about it. `isBrief` leaves that out of what is only
- * good to know.
+ * Renders findings as rows of severity and text, each followed by its next step. Similar findings are
+ * grouped, and the most severe come last, nearest the prompt. `isBrief` omits the next step of informational
+ * findings.
  */
 export const findingRows = (
   findings: readonly Finding[],
@@ -32,6 +35,6 @@ export const findingRows = (
       ]
     })
 
-/** The same as lines, where no columns of others stand beside them. */
+/** Renders findings as standalone lines instead of table rows. */
 export const findingLines = (findings: readonly Finding[]): readonly string[] =>
   findingRows(findings).map(([level, text]) => `${level.padEnd(7)}  ${text}`)

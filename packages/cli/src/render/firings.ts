@@ -9,7 +9,7 @@ const when = ({ state, planned, endedAt }: FiringShown, now: number): string => 
   return endedAt === null ? '-' : `${span(now - endedAt)} ago`
 }
 
-/** Columns of `get firings`; ages count from `now` (ms). */
+/** Columns of `get firings`, the list of scheduled jobs. Ages are measured from `now` (ms). */
 export const firingListing = (now: number): Listing<FiringShown> => ({
   name: (firing) => `${firing.host}/${firing.snapshot}`,
   none: 'No firings yet: no server has a schedule.',

@@ -7,9 +7,8 @@ import { table } from './table.ts'
 import { wrapLines } from './wrap-line.ts'
 
 /**
- * A plan with every detail, host by host and in the order in which Drover foresees it: all reasons, files,
- * units, rules and waits, and what the cluster can lose after each step. For a terminal of so many columns;
- * 0: there is none.
+ * Renders a plan in full, host by host in the predicted order: all reasons, files, units, rules and waits,
+ * and the fault tolerance after each step. `columns` is the terminal width, or 0 without a terminal.
  */
 export const forecastSteps = (forecast: ForecastShown, columns: number): string => {
   const parts = [

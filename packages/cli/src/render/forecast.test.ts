@@ -54,7 +54,7 @@ describe('a plan', () => {
     const spec = buildSpec({ servers, ...about.more })
     const text = forecastText(planned(buildSite(3, about.agents), spec), 80)
     expect(widthOf(text)).toBeLessThan(80)
-    // Below it stand an empty line, and how to approve it.
+    // Add two lines for the blank line and approval hint that follow the plan.
     expect(linesOf(text).length + 2).toBeLessThanOrEqual(about.most)
   })
 

@@ -18,12 +18,12 @@ import { wrapLines } from './wrap-line.ts'
 
 type Row = readonly string[]
 
-/** Steps that stop something: that hosts take them in turn matters. */
+/** Steps that interrupt something, so the plan points out that hosts run them one at a time. */
 const IN_TURN: readonly string[] = ['k3s.start', 'node.drain', 'k3s.uninstall', 'node.delete']
 
 /**
- * Why a host has its role, in a word or two and the first that holds: it is named, labelled, or the best
- * machine.
+ * Short reasons for a host's role, in order of precedence: named in the spec, selected by label, or ranked
+ * best.
  */
 const CHOSEN = [
   ['role.pinned', 'chosen.pinned'],
@@ -40,7 +40,10 @@ const whyChosen = ({ why }: ForecastShown, host: string): string => {
   return reason
 }
 
-/** Who becomes what, under which addresses and why: hosts of which the same is said are one row. */
+/**
+ * Builds rows of role, hosts, addresses and reason. Hosts with the same role, interface and reason share a
+ * row.
+ */
 const roleRows = (forecast: ForecastShown): readonly Row[] => {
   const groups = Map.groupBy(forecast.roles, (member) =>
     JSON.stringify([member.role, member.iface, whyChosen(forecast, member.host)]),
@@ -53,14 +56,17 @@ const roleRows = (forecast: ForecastShown): readonly Row[] => {
   })
 }
 
-/** What hosts that stop something do in turn, and how many servers the cluster can lose where that changes. */
+/**
+ * Builds a step's suffix: whether hosts run it one after the other, and the new fault tolerance if it
+ * changes.
+ */
 const ending = (cluster: string, { rounds, steps, kind, after }: StepLine): string => {
   const inTurn = rounds > 1 && rounds === steps && IN_TURN.includes(kind) ? ', one after the other' : ''
   if (after === null || after.members === 0 || after.tolerates === after.toleratedBefore) return inTurn
   return `${inTurn}; then ${cluster} ${after.tolerates === 0 ? "can't lose any" : `can lose ${String(after.tolerates)}`}`
 }
 
-/** The steps, each with its hosts. */
+/** Builds one numbered row per step, with the hosts that run it. */
 const stepRows = (cluster: string, lines: readonly StepLine[]): readonly Row[] =>
   lines.map((line, at) => [
     String(at + 1).padStart(2),
@@ -68,7 +74,7 @@ const stepRows = (cluster: string, lines: readonly StepLine[]): readonly Row[] =
     `${render(line.does)}${ending(cluster, line)}`,
   ])
 
-/** These end by themselves, as part of the steps; all others need something from outside. */
+/** Waits that end automatically as part of the steps. All other waits depend on something external. */
 const USUAL: readonly Said['code'][] = [
   'wait.api',
   'wait.claims',
@@ -85,7 +91,7 @@ const waitsOf = ({ phases }: ForecastShown): readonly WaitShown[] =>
     .flatMap((phase) => [...phase.lines.flatMap((line) => line.waits), ...phase.waits])
     .filter(({ reason }) => !USUAL.includes(reason.code))
 
-/** What speaks for thinking twice is a warning like those that were found. */
+/** Returns the plan's findings plus a warning for each risky step. */
 const findingsOf = (forecast: ForecastShown, lines: readonly StepLine[]): ForecastShown['findings'] => [
   ...forecast.findings,
   ...stepRisks(lines).map(({ code, args }) => ({
@@ -96,8 +102,8 @@ const findingsOf = (forecast: ForecastShown, lines: readonly StepLine[]): Foreca
 ]
 
 /**
- * A plan that a person can take in, for a terminal of so many columns (0: there is none): who becomes what,
- * the steps with the hosts that take them, and last what has to be known before it is approved.
+ * Renders a short plan: the hosts' roles, the steps with their hosts, and last the findings to read before
+ * approving. `columns` is the terminal width, or 0 without a terminal.
  */
 export const forecastText = (forecast: ForecastShown, columns: number): string => {
   const lines = stepLines(forecast, null)

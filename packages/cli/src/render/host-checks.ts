@@ -10,7 +10,7 @@ type Fault = CheckShown & { readonly result: keyof typeof LEVELS }
 
 const isFault = (check: CheckShown): check is Fault => Object.hasOwn(LEVELS, check.result)
 
-/** What speaks against a host, the gravest last; nothing where nothing does. */
+/** Builds rows for a host's failed checks, most severe last. */
 export const faultRows = ({ checks }: HostChecks): readonly (readonly [string, string])[] =>
   checks
     .filter(isFault)
@@ -23,7 +23,7 @@ export const faultRows = ({ checks }: HostChecks): readonly (readonly [string, s
 const aboutOf = ({ checks }: HostChecks, result: CheckShown['result']): string =>
   checks.flatMap((check) => (check.result === result ? [check.about] : [])).join(', ')
 
-/** True where something keeps k3s from running on the host. */
+/** Returns true if a failed check prevents k3s from running on the host. */
 export const isUnfit = ({ checks }: HostChecks): boolean => checks.some(({ result }) => result === 'fatal')
 
 const verdict = (of: HostChecks): string => {
@@ -31,7 +31,9 @@ const verdict = (of: HostChecks): string => {
   return isUnfit(of) ? `${of.host} isn't ready for k3s` : `${of.host} is ready for k3s`
 }
 
-/** All checks of a host for people: what is fine in one line, the rest with why it matters and what to do. */
+/**
+ * Renders a host's check results: passed checks on one line, and each failed check with its impact and fix.
+ */
 export const checksText = (of: HostChecks, { now, columns }: { now: number; columns: number }): string => {
   const against = of.cluster === null ? "k3s's defaults" : `the spec of ${of.cluster}`
   const head = `${verdict(of)}   role ${of.role}, by ${against}, measured ${span(now - (of.seenAt ?? now))} ago`

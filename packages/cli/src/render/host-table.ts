@@ -4,12 +4,12 @@ import { mergeTexts, withoutNumbers } from './merge-texts.ts'
 
 type Row = readonly string[]
 
-/** So many hosts are read one by one; of more those that are alike are one row. */
+/** Up to this many hosts get a row each. Above that, similar hosts share a row. */
 export const MOST_HOSTS = 12
 
 /**
- * A table with a row for each host. `names`: the columns that tell hosts apart, their name and address;
- * `isOwn`: rows that stand alone however many there are.
+ * A table with one row per host. `identityColumns` are the columns that identify a host, such as name and
+ * address. `isNeverGrouped` selects rows that always stay separate.
  */
 export type HostTable = {
   readonly head: Row
@@ -35,8 +35,8 @@ const alikeRows = ({ rows, hosts, names, isOwn }: HostTable): readonly Row[] => 
 }
 
 /**
- * Where a terminal is too narrow, columns in which all rows say the same go, from the right, until it is wide
- * enough; what they say is told once.
+ * If the terminal is too narrow, drops columns that have the same value in every row, from the right, until
+ * the table fits. The dropped values are returned as one summary line.
  */
 const fit = (
   all: readonly Row[],
@@ -51,7 +51,7 @@ const fit = (
   return { rows: left(), same: same.length === 0 ? '' : `All of them: ${same.join(', ')}` }
 }
 
-/** The table for a terminal of so many columns; 0: there is none. */
+/** Renders a host table. `columns` is the terminal width, or 0 without a terminal. */
 export const hostTable = (table: HostTable, columns: number): readonly string[] => {
   const { rows, same } = fit([table.head, ...alikeRows(table)], columns)
   return [...inColumns(rows, columns), ...(same === '' ? [] : [same])]

@@ -1,4 +1,4 @@
 import type { RunShown } from '@drover/protocol'
 
-/** True while a run goes on. */
+/** Returns true while a run is running or waiting. */
 export const isRunning = ({ state }: RunShown): boolean => state === 'running' || state === 'waiting'

@@ -26,14 +26,14 @@ const address = (host: Host): string => {
   return nic?.addresses.find((one) => !one.ip.includes(':'))?.ip ?? host.address ?? '-'
 }
 
-/** What a host's etcd member is, in a word or two. */
+/** Returns a short label for a host's etcd member, e.g. `leader` or `voter, unhealthy`. */
 export const etcdWord = (etcd: Host['etcd']): string => {
   if (etcd === null) return '-'
   const part = etcd.leads ? 'leader' : etcd.member
   return etcd.healthy ? part : `${part}, unhealthy`
 }
 
-/** Columns of `get hosts`; ages count from `now` (ms). */
+/** Columns of `get hosts`. Ages are measured from `now` (ms). */
 export const hostListing = (now: number): Listing<Host> => ({
   name: (host) => host.name,
   none: 'No hosts yet. Create an install line and run it on each machine: drover install-line --count 3',
@@ -124,7 +124,7 @@ export const runListing = (now: number): Listing<RunShown> => ({
   ],
 })
 
-/** A token and, where it is a person's, whose it is and the only cluster that it is for (null: all). */
+/** A token, plus the owner's name and cluster scope (null for all clusters) if it is an API token. */
 export type TokenShown = Token & { readonly name?: string; readonly cluster?: string | null }
 
 /** Columns of `get tokens`. */
@@ -169,7 +169,7 @@ export const artifactListing = (now: number): Listing<Artifact> => ({
   wide: [['SHA-256', (artifact) => artifact.sha256]],
 })
 
-/** Bytes as people say them: 412 kB, 5.1 MB, 1.2 GB. */
+/** Formats a byte count, e.g. 412 kB, 5.1 MB or 1.2 GB. */
 export const sizeText = (bytes: number): string => {
   if (bytes < 1_000_000) return `${String(Math.ceil(bytes / 1000))} kB`
   return bytes < 1_000_000_000

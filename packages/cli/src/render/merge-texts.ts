@@ -1,10 +1,10 @@
-/** A number that stands alone; those of versions and addresses belong to their word. */
+/** Matches a standalone number, but not one inside a version or address. */
 const NUMBER = /(?<![\w.+-])\d+(?:\.\d+)?(?![\w.+-])/g
 
-/** What texts must have in common to be told as one: all but their numbers. */
+/** Replaces standalone numbers with `#`, giving a key for grouping texts that differ only in numbers. */
 export const withoutNumbers = (text: string): string => text.replaceAll(NUMBER, '#')
 
-/** Texts that are equal but for their numbers as one, with each number from which to which. */
+/** Merges texts that differ only in numbers into one text, with each number shown as a range. */
 export const mergeTexts = (texts: readonly [string, ...string[]]): string => {
   const [first] = texts
   const numbers = texts.map((text) => (text.match(NUMBER) ?? []).map(Number))

@@ -3,7 +3,7 @@ import { cleanText } from '../clean-text.ts'
 import { findingLines } from './finding.ts'
 import { table } from './table.ts'
 
-/** More hosts don't fit beside each other: then the paths with a fault are listed, so many at most. */
+/** The matrix fits at most `columns` hosts. Above that, up to `faults` faulty paths are listed instead. */
 const MOST = { columns: 12, faults: 40 } as const
 
 const timeOf = ({ rttUs }: NetworkPath): string => (rttUs === null ? '-' : `${(rttUs / 1000).toFixed(1)} ms`)
@@ -79,7 +79,10 @@ const summaryOf = ({ hosts, paths, sampled }: NetworkCheck, faulty: number): rea
   ]
 }
 
-/** The paths between hosts as a matrix, or each in a line of its own; then what is wrong, and what to do. */
+/**
+ * Renders a network check: the paths between hosts as a matrix (or one per line if wide), then the findings
+ * and their fixes.
+ */
 export const networkCheckText = (check: NetworkCheck, isWide: boolean): string => {
   const faulty = check.paths.filter((path) => faultsOf(path).length > 0)
   const found = findingLines(check.findings)

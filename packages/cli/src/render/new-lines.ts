@@ -1,17 +1,17 @@
 import type { ComponentLogs } from '@drover/protocol'
 
-/** Lines of logs, and where some are missing. */
+/** Log lines, and the gaps where lines are missing. */
 export type Entries = Pick<ComponentLogs, 'lines' | 'gaps'>
 
 type Counts = ReadonlyMap<string, number>
 type Entry = { readonly host: string }
 
-/** Tells what is new in an answer, which begins with what was there before. */
+/** Returns only the new entries of a log response that overlaps the previous one. */
 export type News = (answer: Entries) => Entries
 
 /**
- * Remembers the last answer of each host, which the next one repeats in part. A log may have the same line
- * twice, so they are counted.
+ * Remembers each host's last response, which the next one partly repeats. Lines are counted, because a log
+ * can contain the same line twice.
  */
 export const createNews = (...before: readonly Entries[]): News => {
   let seen = new Map<string, Counts>()

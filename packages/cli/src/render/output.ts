@@ -1,22 +1,21 @@
 import { jsonText, yamlText } from './machine.ts'
 import { table } from './table.ts'
 
-/** The forms of a list. */
+/** The output formats of `drover get`. */
 export const OUTPUTS = ['table', 'wide', 'json', 'yaml', 'name'] as const
-/** One form of a list. */
 export type Output = (typeof OUTPUTS)[number]
 
-/** How one kind of thing is listed: its name, the columns of the short form and those that `wide` adds. */
+/** Defines how a resource is listed: its name, the default columns, and the columns that `-o wide` adds. */
 export type Listing<T> = {
   readonly name: (item: T) => string
   readonly columns: readonly Column<T>[]
   readonly wide: readonly Column<T>[]
   readonly none: string
 }
-/** One column: its head and its cell. */
+/** A table column: its header and a function that renders a cell. */
 export type Column<T> = readonly [head: string, cell: (item: T) => string]
 
-/** A list in the form that was asked for; JSON and YAML hold everything that the API gave. */
+/** Renders a list in the requested format. JSON and YAML contain the full API response. */
 export const listText = <T>(items: readonly T[], listing: Listing<T>, output: Output): string => {
   if (output === 'json') return jsonText(items)
   if (output === 'yaml') return yamlText(items)

@@ -16,16 +16,16 @@ import { isRunning } from './is-running.ts'
 import { continueWith } from './run.ts'
 import { wrapLines } from './wrap-line.ts'
 
-/** What a watch looks at: a cluster and its open or last run. */
+/** The data that `status --watch` displays: a cluster and its open or most recent run. */
 export type Sight = { readonly cluster: Cluster; readonly run: RunShown | null }
 
 /**
- * How long ago a moment (ms) was, in words; a picture that is to be compared with another one leaves ages
- * out.
+ * Formats the age of a timestamp (ms). Output that is compared to detect changes uses a formatter that omits
+ * ages.
  */
 export type Age = (at: number) => string
 
-/** Ages as people read them, from a moment on. */
+/** Creates a formatter for ages relative to `now`. */
 export const ageFrom =
   (now: number): Age =>
   (at) =>
@@ -33,7 +33,7 @@ export const ageFrom =
 
 type Member = Cluster['members'][number]
 
-/** One line of the part about hosts: whose it is, and its cells. */
+/** A line of the host table: the host's name and the cells. */
 export type HostLine = { readonly host: string; readonly cells: readonly string[] }
 
 const memberOf = ({ etcd }: Cluster, host: string): string => {
@@ -62,11 +62,11 @@ const restText = (member: Member, age: Age): string => {
   return member.k3s === 'active' ? 'idle' : `k3s ${member.k3s}`
 }
 
-/** The waits of the run while it goes on, else what the cluster itself waits for. */
+/** Returns the run's waits while it is active, and the cluster's own waits otherwise. */
 const waitsOf = ({ cluster, run }: Sight): readonly WaitShown[] =>
   tellingWaits(run !== null && isRunning(run) ? run.waits : cluster.waits)
 
-/** What is under way on each host, and what it waits for. */
+/** Returns a function that lists a host's running steps and waits. */
 const doings = (sight: Sight, age: Age): ((member: Member) => readonly string[]) => {
   const { run } = sight
   const orders =
@@ -83,7 +83,7 @@ const doings = (sight: Sight, age: Age): ((member: Member) => readonly string[])
   }
 }
 
-/** The columns of the part about hosts; only etcd has members. */
+/** Returns the host table's header. The MEMBER column exists only for etcd clusters. */
 export const hostHead = ({ etcd }: Cluster): readonly string[] => [
   'HOST',
   'ROLE',
@@ -93,8 +93,8 @@ export const hostHead = ({ etcd }: Cluster): readonly string[] => [
 ]
 
 /**
- * For each host what runs there, or what is waited for with what ends it; further things on lines of their
- * own below it.
+ * Builds the host table's lines: each host's running step, or its wait and what ends it. Further activities
+ * of a host get their own lines.
  */
 export const hostLines = (sight: Sight, age: Age): readonly HostLine[] => {
   const doingsOf = doings(sight, age)
@@ -119,10 +119,7 @@ const saidLines = (run: RunShown | null): readonly string[] =>
     ? []
     : [cleanLine(`  ${render(run.said)}`), `  continue with: ${continueWith(run)}`]
 
-/**
- * What is said of the cluster as a whole: its API, its run, what of etcd may be lost, findings, a forecast
- * that waits.
- */
+/** Builds the cluster-level lines: API state, run, etcd fault tolerance, findings and any pending plan. */
 export const clusterLines = ({ cluster, run }: Sight, age: Age): readonly string[] => [
   ...apiLines(cluster).map((line, at) => (at === 0 ? `Cluster ${cluster.name}   ${line}` : line)),
   runLine(run, age),
@@ -134,14 +131,14 @@ export const clusterLines = ({ cluster, run }: Sight, age: Age): readonly string
     : [`Plan ${cluster.pending} is waiting for approval: drover approve ${cluster.pending}`]),
 ]
 
-/** Each host as one row, whatever it is at. */
+/** Collapses each host's lines into a single row. */
 const inOneRow = (lines: readonly HostLine[]): readonly (readonly string[])[] =>
   [...Map.groupBy(lines, ({ host }) => host).values()].map((own) => [
     ...(own[0]?.cells.slice(0, -1) ?? []),
     own.map(({ cells }) => cells.at(-1) ?? '').join('; '),
   ])
 
-/** The whole picture of a cluster, row by row, for a terminal of so many columns. */
+/** Renders a cluster's full `status --watch` display for the given terminal width. */
 export const pictureRows = (sight: Sight, now: number, columns: number): readonly string[] => {
   const age = ageFrom(now)
   const lines = hostLines(sight, age)

@@ -1,12 +1,12 @@
 import type { ForecastShown } from '@drover/protocol'
 
-/** True where something speaks against the plan that no approval can put aside. */
+/** Returns true if the plan has an error that approval can't override. */
 export const isFatal = ({ findings }: ForecastShown): boolean =>
   findings.some(({ level }) => level === 'fatal')
 
 /**
- * Why a plan has no steps: there is nothing to do, or what is fatal leaves nothing that could be planned, or
- * only what was approved before changes.
+ * Explains why a plan has no steps: there is nothing to do, errors prevented planning, or it only replaces an
+ * earlier approval.
  */
 export const noSteps = (forecast: ForecastShown): string => {
   if (isFatal(forecast)) return 'There are no steps: see the errors.'
@@ -15,7 +15,7 @@ export const noSteps = (forecast: ForecastShown): string => {
     : 'No steps: the hosts already match this spec. Approving it replaces what was approved before, so a run or deletion that is still in progress ends.'
 }
 
-/** What is approved along with the steps, for when one fails. */
+/** Describes what Drover does when a step fails. Approving the plan approves this too. */
 export const onFailure = (forecast: ForecastShown): readonly string[] => {
   if (isFatal(forecast)) return []
   return [

@@ -46,8 +46,8 @@ const restText = ({ cluster, closed, admins, outside }: PortsShown): string => {
 }
 
 /**
- * The open ports of a cluster as a list, with what holds of all others below it; JSON and YAML hold
- * everything.
+ * Renders `get ports`: a cluster's open ports, then a note on all other ports. JSON and YAML contain the full
+ * response.
  */
 export const portsText = (shown: PortsShown, output: Output): string => {
   if (output === 'json') return jsonText(shown)
@@ -56,7 +56,7 @@ export const portsText = (shown: PortsShown, output: Output): string => {
   return output === 'name' ? list : cleanText(`${list}\n${askedText(shown)}${restText(shown)}`)
 }
 
-/** Ports that were dialled from here, each as declared and as measured. */
+/** Columns of `get ports --dial`: each port's declared state and its probe result. */
 export const DIALLED_LISTING: Listing<DialledPort> = {
   name: ({ ip, port }) => `${ip}:${String(port)}`,
   none: 'No port.',

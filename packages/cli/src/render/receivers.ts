@@ -2,7 +2,7 @@ import type { Receiver } from '@drover/protocol'
 import { span } from '@drover/protocol/say'
 import type { Listing } from './output.ts'
 
-/** Where word goes, at a moment (ms). */
+/** Columns of `get receivers`, the list of notification channels. Ages are measured from `now` (ms). */
 export const receiverListing = (now: number): Listing<Receiver> => ({
   name: ({ name }) => name,
   none: 'No receivers. Add one with: drover notify add NAME --to URL',

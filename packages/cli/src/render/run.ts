@@ -18,8 +18,8 @@ import { wrapLines } from './wrap-line.ts'
 type Row = readonly string[]
 
 /**
- * From when a run is looked at, how wide the terminal is (0: there is none), and its plan, where that is
- * known.
+ * Options for rendering a run: the current time, the terminal width (0 without a terminal), and the run's
+ * plan if available.
  */
 export type RunView = {
   readonly now: number
@@ -32,7 +32,7 @@ const howFar = (order: OrderShown): string => {
   return `${again}${order.detail === '' ? '' : `: ${order.detail}`}`
 }
 
-/** What is under way or ended badly, hosts of which the same is said together. */
+/** Builds rows for a step's running or failed orders. Hosts with the same progress share a row. */
 const atWork = (line: StepLine, now: number): readonly Row[] => {
   const left = line.orders.filter(({ state }) => state !== 'done')
   const groups = Map.groupBy(
@@ -58,7 +58,7 @@ const atWork = (line: StepLine, now: number): readonly Row[] => {
 
 const EVIDENCE_LINES = 8
 
-/** The last lines of what came back from the step that failed last. */
+/** Returns the last lines of output from the most recently failed step. */
 export const evidenceOf = (lines: readonly StepLine[]): readonly string[] =>
   (
     lines
@@ -72,11 +72,11 @@ export const evidenceOf = (lines: readonly StepLine[]): readonly string[] =>
     .slice(-EVIDENCE_LINES)
     .map((line) => `       | ${line}`)
 
-/** The command by which a run goes on that has stopped. */
+/** Returns the command that continues a stopped run. */
 export const continueWith = ({ id, state }: Pick<RunShown, 'id' | 'state'>): string =>
   `drover ${state === 'paused' ? 'resume' : 'retry'} ${id}`
 
-/** State and progress of a run, and what it asks. */
+/** Renders a run's state and progress, and its message if it needs attention. */
 export const runHead = (run: RunShown, now: number): readonly string[] => {
   const took = span((run.endedAt ?? now) - run.startedAt)
   const head = `Run ${run.id}   ${run.state}   ${String(stepsDone(run))} of ${String(stepsOf(run))} steps   ${took}`
@@ -94,17 +94,16 @@ export const runHead = (run: RunShown, now: number): readonly string[] => {
   ]
 }
 
-/** The waits of a run. */
 export const runWaits = ({ waits }: RunShown, now: number): readonly string[] =>
   waitLines(tellingWaits(waits), { now }).map((line) => `  ${line}`)
 
-/** Rows in columns, indented below a head. */
+/** Aligns rows in columns and indents them by two spaces. */
 export const indented = (rows: readonly Row[], columns: number): readonly string[] =>
   inColumns(rows, Math.max(0, columns - 2)).map((line) => `  ${line}`)
 
 /**
- * Where a run stands: what it asks, what is under way, what it waits for and, where its plan is known, what
- * comes next.
+ * Renders a run's status: what needs attention, the running steps, the waits and, if the plan is available,
+ * the upcoming steps.
  */
 export const runText = (run: RunShown, { now, columns, forecast }: RunView): string => {
   const lines = stepLines(forecast ?? { phases: [], roles: [] }, run)

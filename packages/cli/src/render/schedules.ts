@@ -3,10 +3,7 @@ import { span } from '@drover/protocol/say'
 import { cleanText } from '../clean-text.ts'
 import { table } from './table.ts'
 
-/**
- * What the servers of a cluster do by themselves, when they did it last and will do it next; empty where
- * there is nothing.
- */
+/** Renders the servers' schedules with their last and next run times. Empty if there are none. */
 export const schedulesText = (schedules: Cluster['schedules'], now: number): string => {
   if (schedules.length === 0) return ''
   const rows = schedules.map(({ host, name, cron, timeZone, keep, offsetS, lastAt, nextAt }) => [

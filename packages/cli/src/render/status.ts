@@ -33,7 +33,7 @@ const membersOf = (cluster: Cluster, { now, columns }: RunView): readonly string
     columns,
   )
 
-/** One cluster's state for people, every wait explained. `run` is its open or last run. */
+/** Renders `drover status` for one cluster, explaining every wait. `run` is its open or most recent run. */
 export const statusText = (cluster: Cluster, run: RunShown | null, view: RunView): string => {
   const { columns } = view
   const [api, ...more] = apiLines(cluster)

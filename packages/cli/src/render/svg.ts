@@ -1,13 +1,10 @@
 import { cleanText } from '../clean-text.ts'
 
-/** A place in a picture, in pixels from its upper left corner. */
+/** A position in pixels from the image's top left corner. */
 export type Point = readonly [x: number, y: number]
 type Attributes = Readonly<Record<string, string | number>>
 
-/**
- * Width of a letter and height of a line. All letters are alike, so that a text's size is known without its
- * font.
- */
+/** Character width and line height in pixels. The font is monospace, so text can be measured without it. */
 export const [LETTER, LINE] = [7.3, 18]
 
 const escaped = (words: string): string =>
@@ -18,15 +15,15 @@ const tag = (name: string, attributes: Attributes, inner = ''): string => {
   return `<${name}${pairs.join('')}>${inner}</${name}>\n`
 }
 
-/** Words that begin at a point of their base line. */
+/** Draws text whose baseline starts at the given point. */
 export const text = ([x, y]: Point, words: string, more: Attributes = {}): string =>
   tag('text', { x, y, ...more }, escaped(words))
 
-/** A rectangle with round corners. */
+/** Draws a rectangle with rounded corners. */
 export const box = ([x, y]: Point, [width, height]: Point, more: Attributes): string =>
   tag('rect', { x, y, width, height, rx: 6, ...more })
 
-/** Straight lines from point to point. */
+/** Draws straight lines through the points. */
 export const line = (points: readonly Point[], stroke: string, width = 1.5): string =>
   tag('polyline', {
     points: points.join(' '),
@@ -36,7 +33,7 @@ export const line = (points: readonly Point[], stroke: string, width = 1.5): str
     fill: 'none',
   })
 
-/** A whole picture on white, without styles or scripts: wikis take those out. */
+/** Builds an SVG document with a white background. It uses no styles or scripts, because wikis strip them. */
 export const picture = (title: string, [width, height]: Point, parts: readonly string[]): string =>
   tag(
     'svg',
@@ -53,7 +50,7 @@ export const picture = (title: string, [width, height]: Point, parts: readonly s
     [tag('title', {}, escaped(title)), box([0, 0], [width, height], { fill: '#fff' }), ...parts].join(''),
   )
 
-/** Items with commas between them, in lines of at most so many pixels; no item is cut. */
+/** Joins items with commas into lines of at most `width` pixels, never splitting an item. */
 export const wrapped = (items: readonly string[], width: number): readonly string[] => {
   const lines: string[] = []
   for (const item of items) {

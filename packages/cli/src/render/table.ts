@@ -1,7 +1,7 @@
 import stringWidth from 'string-width'
 import { cleanLine } from '../clean-text.ts'
 
-/** Columns padded to their widest cell, two blanks between, as kubectl does. */
+/** Renders a kubectl-style table: columns padded to their widest cell and separated by two spaces. */
 export const table = (head: readonly string[], rows: readonly (readonly string[])[]): string => {
   const all = [head, ...rows].map((row) => row.map(cleanLine))
   const widths = head.map((_, column) => Math.max(...all.map((row) => stringWidth(row[column] ?? ''))))

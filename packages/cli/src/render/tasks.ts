@@ -7,7 +7,7 @@ const lastError = ({ lastError: error }: TaskShown, now: number): string => {
   return `${span(now - error.at)} ago: ${error.cluster === null ? '' : `${error.cluster}: `}${error.message}`
 }
 
-/** Columns of `get tasks`; ages count from `now` (ms). */
+/** Columns of `get tasks`. Ages are measured from `now` (ms). */
 export const taskListing = (now: number): Listing<TaskShown> => ({
   name: ({ name }) => name,
   none: 'No background tasks are running.',

@@ -4,10 +4,13 @@ import { rangesOf } from './topology.ts'
 
 type Host = Topology['hosts'][number]
 type Use = Host['links'][number]['use']
-/** Shapes, and how far down they reach. */
+/** SVG elements and the y coordinate of their bottom edge. */
 type Drawn = { readonly parts: readonly string[]; readonly bottom: number }
 
-/** From left to right: who comes, by which ports, the hosts of a role, and the networks that they are in. */
+/**
+ * The x coordinates, from left to right: traffic sources, their ports, the hosts of a role, and the hosts'
+ * networks.
+ */
 const X = {
   source: 20,
   ports: 110,
@@ -18,7 +21,7 @@ const X = {
   end: 1090,
 } as const
 const GAP = 12
-/** A fleet is drawn by its first hosts. */
+/** Only this many hosts per role are drawn. */
 const MOST = 12
 const BOLD = { 'font-weight': 'bold' }
 const COLOURS: Readonly<Record<Source | Use, string>> = {
@@ -84,7 +87,7 @@ const drawHost = ({ name, links }: Host, [x, y]: Point, size: Point): readonly s
   ...links.map((link, at) => text([x + 8, y + (at + 2) * LINE], linkText(link), { fill: COLOURS[link.use] })),
 ]
 
-/** Three in a row, or as many as their names and addresses have room for. */
+/** Draws up to three hosts per row, or fewer if their names and addresses need the room. */
 const drawHosts = (hosts: readonly Host[], top: number): Drawn => {
   const longest = Math.max(
     ...hosts.flatMap(({ name, links }) => [name, ...links.map(linkText)]).map(({ length }) => length),
@@ -140,7 +143,7 @@ const drawRole = (topology: Topology, role: Role, top: number): Drawn => {
   return { parts: [frame, heading, ...cards.parts, ...arrows.parts, ...cables], bottom: bottom + 2 * GAP }
 }
 
-/** A cable past all hosts, which ends at its name. */
+/** Draws a network as a vertical line beside all hosts, ending at its label. */
 const drawNetwork = (
   { hosts }: Topology,
   use: Use,
@@ -181,7 +184,7 @@ const notesOf = (topology: Topology): readonly string[] => {
   ]
 }
 
-/** A picture of a cluster: its hosts by role, their networks, and who reaches which of their ports. */
+/** Draws a cluster as SVG: its hosts by role, their networks, and which sources can reach which ports. */
 export const topologySvg = (topology: Topology): string => {
   const [title, top] = [`Cluster ${topology.cluster}`, 56]
   const servers = drawRole(topology, 'server', top)

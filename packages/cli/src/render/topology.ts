@@ -4,7 +4,10 @@ import { jsonText, yamlText } from './machine.ts'
 import type { Output } from './output.ts'
 import { table } from './table.ts'
 
-/** The addresses that belong to no single host. */
+/**
+ * Lists the addresses that belong to no single host: the virtual IP, address pools, and the pod and Service
+ * ranges.
+ */
 export const rangesOf = ({ vip, pools, pods, services }: Topology): readonly string[] => [
   ...(vip === null ? [] : [`shared address ${vip}`]),
   ...pools.map((pool) => `pool ${pool}`),
@@ -21,7 +24,10 @@ const evidenceOf = ({ hosts }: Topology): string =>
     )
     .join('')
 
-/** A line for each interface that a cluster uses, and if wide why that one; JSON and YAML hold everything. */
+/**
+ * Renders `get topology`: one row per interface that the cluster uses. Wide output adds why each was chosen.
+ * JSON and YAML contain the full response.
+ */
 export const topologyText = (topology: Topology, output: Output): string => {
   if (output === 'json') return jsonText(topology)
   if (output === 'yaml') return yamlText(topology)

@@ -10,7 +10,7 @@ const PROGRAMS: Readonly<Record<VersionShown['program'], string>> = {
 const hostsOf = ({ hosts }: VersionShown): string =>
   hosts.length === 0 ? '-' : `${String(hosts.length)}: ${shortNames(hosts)}`
 
-/** What there is to say of a version: that another one is wanted, or that there is a newer release. */
+/** Notes whether a different version is expected or a newer release exists. */
 const noteOf = ({ program, version, wanted, newest, later = [] }: VersionShown): string => {
   if (version === null) return '-'
   if (wanted !== null && wanted !== version)

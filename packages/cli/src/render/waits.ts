@@ -1,10 +1,16 @@
 import { groupAlike, render, shortNames, type WaitShown } from '@drover/protocol'
 import { asksAfter, span } from '@drover/protocol/say'
 
-/** `now`: says for how long already; `isWhole`: names every host, so that the line can be searched. */
+/**
+ * With `now`, each wait shows how long it has lasted. `listsAllHosts` spells out every host name so that the
+ * line can be searched.
+ */
 export type WaitView = { readonly now?: number; readonly isWhole?: boolean }
 
-/** Waits for people, alike ones together: who waits, what for, what ends it, when you are asked. */
+/**
+ * Renders waits, grouping similar ones: the hosts, the reason, what ends the wait, and when it will need
+ * attention.
+ */
 export const waitLines = (
   waits: readonly WaitShown[],
   { now, isWhole = false }: WaitView = {},

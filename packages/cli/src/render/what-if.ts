@@ -4,8 +4,8 @@ import { cleanText } from '../clean-text.ts'
 import { hostTable } from './host-table.ts'
 
 /**
- * What would happen if each host died now, by the members that vote and by the address that kubeconfigs name;
- * agents of which there are many are told together.
+ * Renders what would happen to etcd quorum and to kubeconfigs if each host failed now. Large numbers of
+ * agents are grouped.
  */
 export const whatIfText = (cluster: Cluster, columns = 0): string => {
   const rows = cluster.members.map((member) => [member.host, member.role, ifItDied(cluster, member)])

@@ -1,8 +1,8 @@
 const HANG = 4
 
 /**
- * A line as rows of at most `width` characters: broken at blanks, what follows is indented further; a word
- * that is longer is cut into pieces.
+ * Wraps a line at spaces into rows of at most `width` characters, with a hanging indent. Longer words are
+ * split.
  */
 export const wrapLine = (line: string, width: number): readonly string[] => {
   if (line.length <= width) return [line]
@@ -27,7 +27,7 @@ const hanging = (rest: string, hang: string, width: number): readonly string[] =
 }
 
 /**
- * Lines for a terminal of so many columns; without one (0) they stay as they are, so that they can be
+ * Wraps lines to the terminal width. With 0 (no terminal), leaves them unwrapped so that they can be
  * searched.
  */
 export const wrapLines = (lines: readonly string[], columns: number): readonly string[] =>

@@ -5,7 +5,10 @@ import type { Level, ObjectShape, Shape } from './shape.ts'
 /** Converts a value of the current API to what a client of an older level accepts. */
 export type Convert = (value: unknown) => unknown
 
-/** What a converter returns for a value that has no older form. The value around it decides what to do. */
+/**
+ * Returned by a converter for a value that has no older form. The enclosing converter decides how to handle
+ * it.
+ */
 const MISFIT = Symbol('misfit')
 
 type Fields = Readonly<Record<string, unknown>>
@@ -37,7 +40,7 @@ const enumOf = ({ values }: Of<'enum'>): Convert => {
   }
 }
 
-/** Free text that has become too long is cut; a name that an old pattern refuses has no older form. */
+/** Truncates free text that exceeds the old limit. A name that the old pattern rejects has no older form. */
 const textOf = ({ pattern, max = Infinity }: Of<'text'>): Convert => {
   if (pattern === undefined) return (value) => (typeof value === 'string' ? value.slice(0, max) : MISFIT)
   const matcher = new RegExp(pattern, pattern.includes(String.raw`\p{`) ? 'u' : '')
@@ -67,7 +70,9 @@ const recordOf = ({ keys, of }: Of<'record'>, compile: Compile): Convert => {
       : MISFIT
 }
 
-/** The first member that takes the value; null stands in for a value that none takes, where it is allowed. */
+/**
+ * Uses the first union member that accepts the value. If none does, falls back to null where that is allowed.
+ */
 const unionOf = ({ of }: Of<'union'>, compile: Compile): Convert => {
   const members = of.map(compile)
   const otherwise = of.includes('null') ? null : MISFIT
@@ -81,8 +86,8 @@ const unionOf = ({ of }: Of<'union'>, compile: Compile): Convert => {
 }
 
 /**
- * Keeps the known fields. A field without an older form is left out or gets its default. If it is required it
- * stays as it is: the client's error is better than a list that silently lacks a host or a cluster.
+ * Keeps only the known fields. A field with no older form is omitted or gets its default. A required field
+ * stays unchanged, because a client error is better than a list that silently lacks a host or cluster.
  */
 const objectOf = ({ fields, optional = [], defaults = {} }: ObjectShape, compile: Compile): Convert => {
   const known = Object.entries(fields).map(([name, shape]) => {
@@ -118,7 +123,10 @@ const COMPOUND: {
   object: objectOf,
 }
 
-/** Makes the converters for the shapes of a level. A value that has no older form at all stays as it is. */
+/**
+ * Returns a function that compiles an API level's shapes into converters. A top-level value with no older
+ * form is returned unchanged.
+ */
 export const createCompiler = (level: Level): Compile => {
   const simple: Readonly<Record<Extract<Shape, string>, Convert>> = {
     any: (value) => value,

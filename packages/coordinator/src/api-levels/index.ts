@@ -1,4 +1,4 @@
-// The one place where answers are converted for the API level of a client. Handlers only know the current API.
+// The only place where responses are converted to a client's API level. Handlers know only the current API.
 import { once, type Route } from '@drover/protocol'
 import { onceFor } from '../once-for.ts'
 import { type Convert, createCompiler } from './converter.ts'
@@ -7,15 +7,15 @@ import { LEVEL_2 } from './level-2.ts'
 import { type Level, routeKey, type Shape } from './shape.ts'
 import { withTexts } from './with-texts.ts'
 
-/** The levels whose clients refuse what they don't know, oldest first. */
+/** The API levels whose clients reject unknown fields and values, oldest first. */
 export const CLOSED_LEVELS: readonly Level[] = [LEVEL_1, LEVEL_2]
 
-/** How the answers of a route are written for one API level. */
+/** Converts a route's responses for one API level. */
 export type AnswerForm = {
-  /** False where the result has an older shape than the route's schema. */
+  /** False if the converted response has an older shape than the route's schema. */
   readonly isCurrent: boolean
   readonly convert: Convert
-  /** The same for one item, where the answer is a list. */
+  /** Converts a single item, if the response is a list. */
   readonly convertItem: Convert
 }
 
@@ -30,8 +30,8 @@ const closedForm = (level: Level, shape: Shape): AnswerForm => {
 }
 
 /**
- * The form for each level. A route that a level doesn't have answers at the next one that has it: the default
- * level of an installation also serves the clients of later releases that name none.
+ * Returns the format for each API level. A route missing from a level uses the next level that has it,
+ * because an installation's default level also applies to newer clients that specify none.
  */
 const formsOf = (shapeIn: (level: Level) => Shape | undefined): ((level: number) => AnswerForm) => {
   const closed = CLOSED_LEVELS.flatMap((level) => {
@@ -41,10 +41,13 @@ const formsOf = (shapeIn: (level: Level) => Shape | undefined): ((level: number)
   return (wanted) => closed.find(({ level }) => level >= wanted)?.form() ?? OPEN
 }
 
-/** The forms of a route's answer, or of the events of its stream. What agents call has no API level. */
+/**
+ * Returns the formats of a route's response, or of its stream's events. Routes that agents call have no API
+ * level.
+ */
 export const answerForms = onceFor(({ method, path, right }: Route) =>
   formsOf(({ routes }) => (right === 'ticket' ? undefined : routes[routeKey(method, path)])),
 )
 
-/** The form of an error at a level. */
+/** Returns the format of an error response at an API level. */
 export const problemForm = formsOf(({ schemas }) => schemas['Problem'])

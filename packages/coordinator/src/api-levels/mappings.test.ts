@@ -5,7 +5,7 @@ import { CLOSED_LEVELS } from './index.ts'
 import { nearestValue } from './nearest.ts'
 import { type Level, type ObjectShape, routeKey, type Shape } from './shape.ts'
 
-// Compares today's schemas with each closed level, so that it needs no example of a new value.
+// Compares the current schemas with each closed API level, so no example of a new value is needed.
 
 type Schema = {
   readonly type?: string | string[]
@@ -55,7 +55,7 @@ const inMember = (now: Schema, then: Shape, place: Place): string[] => {
   return typeof inner === 'object' ? gaps(inner, then.of, { ...place, path: `${place.path}[]` }) : []
 }
 
-/** What today's schema allows at a place, and the conversion has no older form for. */
+/** Lists the values that the current schema allows at a path but that have no older form. */
 const gaps = (schema: Schema, shape: Shape, place: Place): string[] => {
   const then = thenAt(shape, place.level)
   const accepted = new Set(
@@ -65,7 +65,7 @@ const gaps = (schema: Schema, shape: Shape, place: Place): string[] => {
     if ([now.type].flat().includes('null') && !then.includes('null') && !then.includes('any'))
       return `${place.path} must not be null`
     if (now.enum !== undefined) return accepted.size === 0 ? [] : inEnum(now, accepted, place)
-    // Of several older members, it takes one that has no gaps.
+    // It is enough that one member of the older union has no gaps.
     const each = then.filter((one) => one !== 'null').map((one) => inMember(now, one, place))
     return each.some((found) => found.length === 0) ? [] : each.flat()
   })

@@ -1,21 +1,21 @@
 import { type ErrorCode, ERRORS, nextStep, render, type Said } from '@drover/protocol'
 
 /**
- * For each state or kind that a closed level lacks, the nearest older ones, best first. The first that the
- * client accepts at that place is sent. A test names every new value that needs an entry.
+ * Maps each state or kind that a closed API level lacks to the nearest older values, best first. The first
+ * one that the client accepts for that field is sent. A test reports any new value that needs an entry.
  */
 const NEAREST: Readonly<Record<string, readonly string[]>> = {
-  // order state
+  // An order state.
   abandoned: ['failed'],
-  // run state: it needs a person too, and `drover retry` continues it
+  // A run state. Like `asking`, it needs the operator, and `drover retry` continues it.
   paused: ['asking'],
-  // request kind: a rotation begins with one
+  // A request kind. A rotation begins with a snapshot.
   rotate: ['snapshot'],
-  // artifact kind
+  // An artifact kind.
   chart: ['images'],
 }
 
-/** The general error code of each status. Message and remedy keep the details. */
+/** The generic error code for each HTTP status. The message and remedy keep the details. */
 const ERROR_BY_STATUS: Readonly<Record<number, ErrorCode>> = {
   401: 'auth.missing',
   403: 'auth.forbidden',
@@ -31,17 +31,17 @@ const generalError = (code: string): readonly string[] => {
   return [ERROR_BY_STATUS[status] ?? (status < 500 ? 'request.invalid' : 'internal')]
 }
 
-/** The accepted value that is nearest to a newer one; undefined where there is none. */
+/** Returns the accepted value nearest to a newer one, or undefined if there is none. */
 export const nearestValue = (value: string, accepted: ReadonlySet<unknown>): string | undefined =>
   (Object.hasOwn(NEAREST, value) ? NEAREST[value] : generalError(value))?.find((older) => accepted.has(older))
 
-/** The next step of a finding that only informs. */
+/** The next step of a purely informational finding. */
 const NO_ACTION = 'nothing to do'
 
 /**
- * A message with a newer code, as an old code whose sentence shows its text. Released clients format messages
- * from their own table, where `near.state` is "{state}". Level 1 has no such sentence; the least misleading
- * one is "{kind} sent to {host}". Programs find the real code and the plain text in the arguments.
+ * Wraps a message with a newer code in an old code that prints its text, because released clients format
+ * messages from their own table. That is `near.state` ("{state}"), or at level 1, which lacks it, the least
+ * misleading template, "{kind} sent to {host}". Programs find the real code and plain text in the arguments.
  */
 export const asOldMessage = (message: Said, level: number): Said => {
   const next = nextStep(message)

@@ -11,7 +11,7 @@ const described = (message: Said): Said => {
   return next === null ? { code, args, text } : { code, args, text, nextStep: next }
 }
 
-/** A spec has values that its author chose freely, and no messages. */
+/** A spec contains arbitrary user values and no messages, so it isn't searched. */
 const OPAQUE = 'spec'
 
 const inList = (list: readonly unknown[]): readonly unknown[] => {
@@ -29,8 +29,8 @@ const inObject = (value: Fields): Fields => {
 }
 
 /**
- * Adds `text`, and for a finding `nextStep`, to each message in an answer, for clients that don't know its
- * code. Parts without a message are not copied.
+ * Adds `text`, and for findings `nextStep`, to each message in a response, for clients that don't know its
+ * code. Parts without a message aren't copied.
  */
 export const withTexts = (value: unknown): unknown => {
   if (typeof value !== 'object' || value === null) return value

@@ -20,7 +20,7 @@ import type { Handlers } from './types.ts'
 
 const DEFAULT_MS = 30 * 86_400_000
 
-/** API tokens: list, make one, one's own. */
+/** Handlers for API tokens: list and create them, and read, rotate or revoke the caller's own. */
 export const access: Handlers<'access'> = {
   'access.list': async ({ db }) => (await readApiTokens(db)).map(showAccess),
 
@@ -73,7 +73,7 @@ const loginOf = ({ settings, keys }: Context, token: Token, row: ApiTokenRow): L
 
 const store = async (context: Context, row: ApiTokenRow, principal: Principal): Promise<void> => {
   const { id, owner: name, role, cluster, created_at: at } = row
-  // A request that was waiting for the lock must not outlive the removal of its token.
+  // Recheck the caller's token, which may have been revoked while this request waited for the lock.
   if ((await readApiToken(context.db, ownToken(principal).id))?.revoked_at !== null)
     throw new DroverError('auth.missing', 'your token has been removed')
   if (name !== principal.name) await refuseTakenName(context, name, principal)
@@ -82,8 +82,8 @@ const store = async (context: Context, row: ApiTokenRow, principal: Principal): 
 }
 
 /**
- * Events call people by the names of their tokens, so nobody but an admin of all clusters gives one away
- * again.
+ * Events identify users by their token's name, so only an admin of all clusters may reuse a name that someone
+ * else issued.
  */
 const refuseTakenName = async ({ db }: Context, name: string, principal: Principal): Promise<void> => {
   if (principal.role === 'admin' && principal.cluster === null) return

@@ -21,7 +21,7 @@ const EXISTING: ExistingK3s = {
 
 const world = useSite()
 
-/** Has a host report this k3s from now on. */
+/** Makes a host report this existing k3s installation. */
 const report = async (at: 0 | 1, existing: ExistingK3s): Promise<void> => {
   const { coordinator, site } = world
   const host = site.hosts[at]
@@ -50,7 +50,7 @@ const kindsOf = ({ json }: TestAnswer): readonly string[] =>
 
 describe('a k3s that is not from Drover', () => {
   beforeEach(() =>
-    // Its hash is known, so that nobody is asked for it.
+    // Cache the binary's hash, so that planning doesn't have to look it up.
     writeArtifact(world.coordinator.context.db, {
       sha256: SHA,
       kind: 'k3s',

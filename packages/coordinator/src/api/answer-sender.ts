@@ -11,8 +11,8 @@ type Send = (reply: FastifyReply, answer: unknown) => FastifyReply | Promise<Fas
 
 const JSON_TYPE = 'application/json; charset=utf-8'
 /**
- * Characters up to which an answer is checked against its schema. The check of a plan for 1000 hosts would
- * hold the event loop for 50 ms, and the same code makes the small answers that are checked.
+ * Only responses up to this size are validated against their schema. Validating a plan for 1000 hosts would
+ * block the event loop for 50 ms, and the same code produces the small responses that are validated.
  */
 const MAX_CHECKED = 262_144
 
@@ -29,14 +29,17 @@ const senderIn = (name: RouteName, form: AnswerForm): Send => {
   return async (reply, answer) => {
     const [converted] = await inPieces([answer], form.convert)
     const text = JSON.stringify(converted)
-    // Fastify checks an object against the route's schema, and sends a string as it is.
+    // Fastify validates an object against the route's schema, but sends a string unchanged.
     return form.isCurrent && text.length <= MAX_CHECKED
       ? reply.send(converted)
       : reply.type(JSON_TYPE).send(text)
   }
 }
 
-/** Sends the JSON answers of a route, each at the API level of its request. Lists are written in pieces. */
+/**
+ * Creates the function that sends a route's JSON responses at the request's API level. Lists are serialised
+ * in chunks.
+ */
 export const answerSender = (name: RouteName): Send => {
   const forms = answerForms(ROUTES[name])
   const senders = onceFor((form: AnswerForm) => senderIn(name, form))

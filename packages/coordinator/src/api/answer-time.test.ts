@@ -9,7 +9,7 @@ const LOOK = 100
 const PIECE = Buffer.alloc(65_536)
 const held = {} as { app: FastifyInstance; ended: Promise<void> }
 
-/** A file without an end; `ended` once the coordinator has let go of it. */
+/** Creates an endless file stream. `ended` resolves once the coordinator has closed it. */
 const endless = (): Readable => {
   const file = new Readable({ read: () => void file.push(PIECE) })
   held.ended = new Promise((resolve) => void file.once('close', resolve))

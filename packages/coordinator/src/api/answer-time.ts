@@ -1,19 +1,22 @@
 import type { ServerResponse } from 'node:http'
 import type { Api } from './types.ts'
 
-/** Between two looks, at least so many bytes must move to a reader that is waited for: 1 KB/s. */
+/** A client with pending response data must read at least this many bytes between two polls: 1 KB/s. */
 const LOOK = { everyMs: 30_000, bytes: 30_000 } as const
 
-/** Whether an answer waits for its reader, and how many bytes its connection has taken by then. */
+/** Whether a response has data waiting for the client, and how many bytes its socket has written so far. */
 export type Seen = { readonly waits: boolean; readonly bytes: number }
 
-/** Whether nobody reads an answer: it waits at two looks in a row, and hardly anything moved between them. */
+/**
+ * Returns true if the response was blocked at two consecutive polls and the client read almost nothing in
+ * between.
+ */
 export const isUnread = (before: Seen, now: Seen): boolean =>
   before.waits && now.waits && now.bytes - before.bytes < LOOK.bytes
 
 /**
- * Ends connections whose answers nobody reads: each holds buffers, and a file open. An answer that has
- * nothing to send, as a stream of events, may last. `everyMs` is for tests.
+ * Closes connections whose client has stopped reading, because each one holds buffers and an open file. Idle
+ * responses, such as event streams, may stay open. `everyMs` is for tests.
  */
 export const useAnswerTime = (app: Api, everyMs: number = LOOK.everyMs): void => {
   const open = new Map<ServerResponse, Seen>()

@@ -1,7 +1,10 @@
 import { isForScreen, sendPageFile } from './page.ts'
 import type { Handlers } from './types.ts'
 
-/** Where whoever comes without knowing the routes finds them: a list for programs, the web page for browsers. */
+/**
+ * Handlers for the entry points: an index and the OpenAPI document for programs, and the web page for
+ * browsers.
+ */
 export const api: Handlers<'api'> = {
   'api.start': async ({ version, assets }, request, reply) =>
     isForScreen(request) && assets.page.size > 0

@@ -2,7 +2,10 @@ import { type ApiRole, DroverError, type Forecast, hasRight, type RequestKind } 
 import type { Context } from '../context.ts'
 import { readRequest } from '../store/requests.ts'
 
-/** What only an admin may approve, by kind of request. Null: an operator may. */
+/**
+ * The request kinds that only an admin may approve, each with its wording for the error. Null means that an
+ * operator may approve it.
+ */
 const ADMIN_ONLY: Readonly<Record<RequestKind, string | null>> = {
   'delete-cluster': 'delete a cluster',
   'delete-snapshot': 'delete a snapshot',
@@ -12,7 +15,10 @@ const ADMIN_ONLY: Readonly<Record<RequestKind, string | null>> = {
   kubeconfig: null,
 }
 
-/** Throws auth.forbidden where a role may not carry out a plan: approve it, or retry or resume its run. */
+/**
+ * Throws auth.forbidden if the role may not execute the plan, whether by approving it or by retrying or
+ * resuming its run.
+ */
 export const requireApprovalRole = async ({ db }: Context, plan: Forecast, role: ApiRole): Promise<void> => {
   if (hasRight(role, 'admin')) return
   for (const id of plan.requests) {

@@ -22,7 +22,10 @@ import type { Handlers } from './types.ts'
 
 const LARGEST = ROUTES['artifact.import'].bodyLimit
 
-/** The artifact cache: import by hash, list, remove, and the public download by hash that hosts use. */
+/**
+ * Handlers for the artifact cache: import, list, remove, and the unauthenticated download by hash that hosts
+ * use.
+ */
 export const artifacts: Handlers<'artifact'> = {
   'artifact.list': ({ db }) => readArtifacts(db),
 
@@ -51,7 +54,8 @@ export const artifacts: Handlers<'artifact'> = {
         'resource.conflict',
         `run ${run.id} of cluster ${run.cluster} needs this file: wait until it has ended, or cancel it`,
       )
-    // The file goes first: where that is cut short it is still listed, and can be removed again.
+    // Delete the file first. If this is interrupted, the artifact is still listed and the removal can be
+    // repeated.
     await rm(join(context.home.artifacts, sha256), { force: true })
     if (!(await context.turn(() => deleteArtifact(context.db, sha256))))
       throw new DroverError('artifact.unknown', `there is no file with the SHA-256 ${sha256}`)
@@ -71,7 +75,7 @@ export const artifacts: Handlers<'artifact'> = {
   },
 }
 
-/** A file for the add-ons of some cluster: nothing is stored of it beside the spec that it is made from. */
+/** Finds an add-on manifest by its hash. Manifests aren't stored, but generated from the cluster specs. */
 const manifestIn = ({ clusters }: World, sha256: string): string | undefined => {
   if (sha256 === textDigest(EMPTY_MANIFEST)) return EMPTY_MANIFEST
   for (const cluster of clusters.values()) {
@@ -81,7 +85,7 @@ const manifestIn = ({ clusters }: World, sha256: string): string | undefined => 
   return undefined
 }
 
-/** Clusters whose hosts install a file, as their last approval says. */
+/** Returns the clusters whose last approved plan uses the artifact. */
 const usersOf = ({ clusters }: World, sha256: string): readonly ClusterRow[] =>
   [...clusters.values()].filter(
     ({ settled, spec: { addons = [] } }) =>
@@ -92,8 +96,8 @@ const usersOf = ({ clusters }: World, sha256: string): readonly ClusterRow[] =>
   )
 
 /**
- * Streams to a temporary file while hashing; the name appears only when the hash is right. Returns the size
- * in bytes.
+ * Streams an upload to a temporary file while hashing it, and renames it only if the hash matches. Returns
+ * the size in bytes.
  */
 const receive = async (
   body: NodeJS.ReadableStream,

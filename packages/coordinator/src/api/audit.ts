@@ -41,7 +41,10 @@ const eventsFor = async ({ db, world }: Context, wanted: LogWanted): Promise<Lin
   return (await readEventsBack(db, wanted, members)).map(ofEvent)
 }
 
-/** A page of two lists, each in its own order whatever the clock did, and how far each was read. */
+/**
+ * Merges two lists into one page, keeping each list's own order even if the clock jumped. Also returns the
+ * cursor for the next page.
+ */
 const merge = (lists: readonly [Line[], Line[]], from: readonly number[]) => {
   const [entries, reached] = [[] as LogEntry[], [...from]]
   const timeOf = (at: 0 | 1): number => lists[at][0]?.entry.at ?? -1
@@ -55,7 +58,7 @@ const merge = (lists: readonly [Line[], Line[]], from: readonly number[]) => {
   return { entries, earlier: lists.flat().length === 0 ? null : reached.join('-') }
 }
 
-/** The audit log as it is stored, and as people read it, together with the events. */
+/** Handlers for the audit log: the raw entries, and a readable log merged with the events. */
 export const audit: Handlers<'audit'> = {
   'audit.list': async ({ db }, { query: { after = 0, since = 0, limit = MOST } }) =>
     readAudit(db, { after: Number(after), since: Number(since), limit: Math.min(MOST, Number(limit)) }),

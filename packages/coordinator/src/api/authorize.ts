@@ -4,12 +4,12 @@ import { parseToken } from '@drover/protocol/node'
 import type { Db } from '../store/db.ts'
 import { type Principal, readApiToken } from '../store/api-tokens.ts'
 
-/** SHA-256 of a token's secret: what the store keeps of it. */
+/** Returns the SHA-256 of a token's secret. The database stores only this digest. */
 export const tokenDigest = (secret: Uint8Array): Buffer => createHash('sha256').update(secret).digest()
 
 /**
- * Who the Authorization header speaks for; throws auth.missing for everything that is not one good, live API
- * token.
+ * Returns the principal for an Authorization header. Throws auth.missing unless it holds exactly one valid,
+ * unexpired API token.
  */
 export const principalOf = async (db: Db, header: string | undefined, now: Time): Promise<Principal> => {
   const missing = new DroverError(

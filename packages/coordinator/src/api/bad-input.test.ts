@@ -272,7 +272,7 @@ describe('who asks (25, 26)', () => {
   })
 })
 
-/** Sends bytes as they are over TLS; the status line that comes back, or `closed`. */
+/** Sends raw bytes over TLS. Returns the response's status line, or `closed`. */
 const send = (text: string): Promise<string> =>
   new Promise((resolve) => {
     let got = ''

@@ -19,7 +19,9 @@ beforeEach(async () => {
 })
 afterEach(() => world.app.close())
 
-/** Sends a head and then a byte now and again, for as long as the connection is there; all that came back. */
+/**
+ * Sends the headers, then one body byte at a time until the connection closes. Returns everything received.
+ */
 const trickle = (type: string, line = 'POST /'): Promise<string> =>
   new Promise((resolve) => {
     let got = ''

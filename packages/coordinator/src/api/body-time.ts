@@ -6,16 +6,16 @@ const WHOLE_BODY = 15_000
 const SILENCE = 60_000
 
 /**
- * How long a body may take. Node's own limit holds for every request alike, and a k3s binary over a slow line
- * takes longer than any request with JSON should: so it is off, all other bodies have 15 s, and a streamed
- * file may go on as long as it moves and is awaited. What still comes after the answer has 15 s more. Called
- * before other hooks, so that whoever they refuse is held to it too; `wholeBodyMs` is for tests.
+ * Limits the time for a request body to 15 s, plus 15 s for data that arrives after the response; file
+ * uploads may continue while they make progress. This replaces Node's single request timeout, which is too
+ * short for a k3s binary on a slow link. Register it before other hooks so that it also covers the requests
+ * they reject (`bodyTimeoutMs` is for tests).
  */
 export const useBodyTime = (app: Api, wholeBodyMs = WHOLE_BODY): void => {
   app.server.requestTimeout = 0
   app.addHook('onRequest', async (request, reply) => {
     const { raw } = request
-    // What is injected has no connection, and what has no body needs no time for it.
+    // Injected requests have no socket, and requests without a body need no timeout.
     if (!(raw.socket instanceof Socket) || !hasBody(raw)) return
     reply.raw.once('finish', () => {
       if (!raw.complete) endLater(raw, wholeBodyMs)
@@ -26,7 +26,7 @@ export const useBodyTime = (app: Api, wholeBodyMs = WHOLE_BODY): void => {
     }
     const timer = setTimeout(() => {
       if (raw.complete) return
-      // Refused before its body was read: what still trickles in is of no use to anybody.
+      // The request was rejected before its body was read, so discard the rest.
       if (reply.raw.headersSent) return void raw.destroy()
       reply.hijack()
       reply.raw.writeHead(408, { connection: 'close', 'content-length': 0 })
@@ -39,7 +39,10 @@ export const useBodyTime = (app: Api, wholeBodyMs = WHOLE_BODY): void => {
 const hasBody = ({ headers }: IncomingMessage): boolean =>
   headers['transfer-encoding'] !== undefined || Number(headers['content-length'] ?? 0) > 0
 
-/** Refused before its body was read, or asked for what takes none: the rest is of no use to anybody. */
+/**
+ * Closes the connection if the body is still arriving `ms` after the response, as happens when the request
+ * was rejected or its route takes no body.
+ */
 const endLater = (raw: IncomingMessage, ms: number): void => {
   const timer = setTimeout(() => {
     if (!raw.complete) raw.destroy()

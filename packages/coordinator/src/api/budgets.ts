@@ -2,19 +2,19 @@ import { createTokenBucket, type TokenBucket } from '@drover/protocol/wire'
 import type { Budget } from './limits.ts'
 import { RateError } from './rate-error.ts'
 
-/** What everyone has left of one budget; times are milliseconds of `now`. */
+/** Tracks each caller's remaining budget for one rate limit. Times are in ms on the `now` clock. */
 export type Budgets = {
-  /** Takes one; throws a RateError that says how long to wait where none is left. */
+  /** Consumes one request. Throws a RateError with the wait time if the budget is used up. */
   readonly take: (who: string) => void
-  /** Puts one back: what was asked for was not given. */
+  /** Refunds one request, because it failed. */
   readonly give: (who: string) => void
 }
 
 const REMEMBERED = 10_000
 
 /**
- * A bucket for each who asks, kept in memory: full ones are forgotten first, then those that asked longest
- * ago.
+ * Creates a rate limiter with an in-memory token bucket per caller. When there are too many, full buckets are
+ * evicted first, then the least recently used.
  */
 export const createBudgets = (budget: Budget, now: () => number): Budgets => {
   const buckets = new Map<string, TokenBucket>()
@@ -34,7 +34,9 @@ export const createBudgets = (budget: Budget, now: () => number): Budgets => {
   }
 }
 
-/** Makes room for many at once, so that a flood of new addresses does not look at all the old ones each time. */
+/**
+ * Evicts many buckets in one pass, so that a flood of new addresses doesn't cause a full scan per request.
+ */
 const forget = (buckets: Map<string, TokenBucket>, now: number): void => {
   for (const [who, bucket] of buckets) if (bucket.isFull(now)) buckets.delete(who)
   for (const who of buckets.keys()) {

@@ -27,7 +27,9 @@ import { FaultsError } from './error-handler.ts'
 import { foundCluster, shownForecast } from './found.ts'
 import type { Handlers } from './types.ts'
 
-/** Clusters: list, one, its members, forecast a spec, delete, rotate, ask for the kubeconfig. */
+/**
+ * Handlers for clusters: list, read, members, plan a spec, adopt, delete, rotate and request a kubeconfig.
+ */
 export const clusters: Handlers<'cluster'> = {
   'cluster.list': async (context) => {
     const [pending, now] = [await readPendingForecasts(context.db), context.now()]
@@ -82,7 +84,7 @@ export const clusters: Handlers<'cluster'> = {
         'request.invalid',
         `the spec is for cluster ${spec.cluster}, but the route is for ${params.name}`,
       )
-    // free hosts are no business of a token for one cluster
+    // A cluster-scoped token must not see or use unassigned hosts.
     const among = principal.cluster === null ? 'all' : 'members'
     const [used, blocked] = await Promise.all([
       findUsedAddresses(context, spec, among),

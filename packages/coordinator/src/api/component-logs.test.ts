@@ -7,7 +7,7 @@ import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 const world = useSite()
 const ask = (path: string) => call(world.coordinator, `GET /api/v1/${path}`, { token: world.admin })
 
-/** Has the agent of a host be one that knows components, and answer with this as soon as it is asked. */
+/** Makes a host's agent support component log searches and reply to each one immediately with `found`. */
 const answers = (
   { id }: ScriptedHost,
   found: Omit<FromAgent<'logs.found'>, 're'>,

@@ -26,7 +26,7 @@ const place = () => ({
   port: (held.coordinator.app.server.address() as AddressInfo).port,
   rejectUnauthorized: false,
 })
-/** Opens a connection and sends a head; it reads nothing. */
+/** Opens a connection and sends `head` without reading the response. */
 const hold = async (head: string): Promise<TLSSocket> => {
   const socket = connect(place())
   held.sockets.push(socket)

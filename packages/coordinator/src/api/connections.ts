@@ -2,16 +2,16 @@ import type { Server } from 'node:https'
 import type { Socket } from 'node:net'
 import { addressKey } from '../hub/address-key.ts'
 
-/** How many connections may be open that are no session of a host: of one address, and of all. */
+/** The maximum number of open connections, per address and in total. Host sessions don't count. */
 export type ConnectionLimits = { readonly perAddress: number; readonly all: number }
 
-/** One connection, before TLS and after it. */
+/** Identifies a connection both before and after the TLS handshake. */
 const nameOf = ({ remoteAddress, remotePort }: Socket): string =>
   `${remoteAddress ?? ''} ${String(remotePort)}`
 
 /**
- * Closes connections that are too many, before anything is spent on them, so that one address never takes the
- * places of all. One that becomes a session of a host counts there instead.
+ * Closes excess connections before the TLS handshake, so that one address can't use up all slots. A
+ * connection that is upgraded to a host session is counted by the hub instead.
  */
 export const boundConnections = (server: Server, limits: ConnectionLimits): void => {
   const open = new Map<string, string>()

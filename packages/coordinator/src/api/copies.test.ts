@@ -57,7 +57,7 @@ type Put = {
   readonly type?: string
 }
 
-/** A body goes over a real connection: streams are looked after by their sockets. */
+/** Uploads over a real connection, because streamed bodies need a socket. */
 const put = ({
   from = 0,
   body = world.sealed.subarray(from),
@@ -99,7 +99,7 @@ const files = (): string[] => (existsSync(folder()) ? readdirSync(folder()) : []
 const total = (): number => world.sealed.length
 const WHOLE = (): TestAnswer['json'] => ({ bytes: total(), total: total(), whole: true })
 
-/** Sends the beginning of a body over a real connection, then cuts it; resolves when what came is on the disk. */
+/** Uploads the first bytes of a backup, waits until they are on disk, and drops the connection. */
 const cutAt = async (bytes: number): Promise<void> => {
   const headers = {
     authorization: world.order.authorization,
@@ -336,7 +336,10 @@ describe('what does not fit is refused', () => {
   })
 })
 
-/** All bytes that come before the connection ends, and whether it ended well. */
+/**
+ * Downloads a path. Returns the bytes received before the connection closed, and whether the response was
+ * complete.
+ */
 const bytesOf = (
   path: string,
   authorization: string,

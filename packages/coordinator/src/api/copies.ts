@@ -10,7 +10,10 @@ import { deleteCopy } from '../loop/delete-copy.ts'
 import { copyToFetch, type FoundCopy, foundCopy } from '../world/find-copy.ts'
 import type { Asked, Handlers } from './types.ts'
 
-/** Copies of snapshots: hosts bring them by the ticket of an order, persons take or delete them. */
+/**
+ * Handlers for snapshot backups. Hosts upload and fetch them with an order's ticket, and users download or
+ * delete them.
+ */
 export const copies: Handlers<'copy'> = {
   'copy.fetch': async (context, request, reply) => {
     const { snapshot } = ticketFor(context, request, 'snapshot.fetch')
@@ -23,7 +26,7 @@ export const copies: Handlers<'copy'> = {
   'copy.bring': async (context, request) => {
     const { order, snapshot } = ticketFor(context, request, 'snapshot.copy')
     const { raw, headers, body } = request
-    // When all has come the whole copy is read, and nothing moves meanwhile.
+    // After the upload, the entire backup is read back while the socket is idle, so disable its timeout.
     const onWhole = (): void => void raw.socket.setTimeout(0)
     return context.uploads.alone(snapshot, raw, () =>
       receiveCopy(context, snapshot, { from: order.host, headers, body, onWhole }),
@@ -47,8 +50,8 @@ export const copies: Handlers<'copy'> = {
 }
 
 /**
- * Sends a copy, decrypted frame by frame. The first frame is read before the response begins, so that a
- * missing or truncated file is a proper error; later damage ends the connection.
+ * Sends a backup, decrypting it frame by frame. The first frame is read before the response starts, so a
+ * missing or truncated file gives a proper error. Later corruption closes the connection.
  */
 const give = async (context: Context, reply: FastifyReply, copy: FoundCopy): Promise<FastifyReply> => {
   const frames = readBackup(context, copy)
@@ -61,8 +64,8 @@ const give = async (context: Context, reply: FastifyReply, copy: FoundCopy): Pro
 type Ticketed = Asked<'copy.fetch' | 'copy.standing' | 'copy.bring'>
 
 /**
- * The snapshot that the request's ticket is for; throws copy.ticket where it is for another one, or to do
- * something else with it.
+ * Returns the request's ticket. Throws copy.ticket if it was issued for another snapshot or another
+ * operation.
  */
 const ticketFor = (context: Context, { headers, params }: Ticketed, kind: TicketKind): Ticket => {
   const ticket = readTicket(context, headers.authorization)

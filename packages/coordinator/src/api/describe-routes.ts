@@ -13,11 +13,11 @@ import {
 } from '@drover/protocol'
 import { TAGS } from './tags.ts'
 
-// What OpenAPI says of each route, from the tables that the handlers are held to.
+// Builds each route's OpenAPI description from the same tables that the handlers are checked against.
 
 type Json = Readonly<Record<string, unknown>>
 
-/** An operation of an OpenAPI document, as far as the schemas of the route have made it. */
+/** An OpenAPI operation, as generated from the route's schemas. */
 export type Operation = {
   readonly parameters?: readonly Json[]
   readonly requestBody?: Json
@@ -35,7 +35,7 @@ const MEDIA: Readonly<Record<string, Json>> = {
   'text/x-shellscript': TEXT,
 }
 
-/** An answer with an error: what each of its codes means. */
+/** Describes an error response, listing the cause of each of its codes. */
 const problemOf = (status: string, codes: readonly ErrorCode[]): Json => ({
   description: codes.map((code) => `\`${code}\`: ${ERRORS[code].cause}`).join('\n\n'),
   ...(status === '429'
@@ -62,7 +62,7 @@ const goodOf = (name: RouteName, responses: Operation['responses']): Json => {
   return { [status]: { description: good, ...(body === undefined ? {} : { content: body }) } }
 }
 
-/** Who may call a route, in words, and as OpenAPI says it. */
+/** Describes who may call a route, as text and as an OpenAPI security requirement. */
 const accessOf = ({ right }: Route): { readonly says: string; readonly security: readonly Json[] } => {
   if (right === 'public') return { says: 'Needs no token.', security: [] }
   if (right === 'ticket')
@@ -74,7 +74,10 @@ const accessOf = ({ right }: Route): { readonly says: string; readonly security:
   }
 }
 
-/** Every query travels as text; where only digits are taken, a client may have a number. */
+/**
+ * Query parameters are strings on the wire. Those that accept only digits are described as integers for
+ * clients.
+ */
 const queryOf = (parameter: Json): Json => {
   const { type, pattern: _pattern, default: filledIn, ...more } = parameter['schema'] as Json
   if (type !== 'integer') return parameter
@@ -116,7 +119,7 @@ const bodyOf = ({ takes, takesSpec }: Route, body: Json | undefined): Json | und
   return { ...body, content: { ...(body['content'] as Json), 'application/yaml': TEXT } }
 }
 
-/** `host.logs` as generated clients call it: hostLogs. */
+/** Converts a route name to the operation ID that generated clients use, e.g. `host.logs` to hostLogs. */
 const operationId = (name: RouteName): string =>
   name.replace(/\.(\w)/, (_, letter: string) => letter.toUpperCase())
 
@@ -137,7 +140,7 @@ const describeRoute = (name: RouteName, operation: Operation): Json => {
   }
 }
 
-/** The paths of a document with all that the tables say of their routes, in the order of the table. */
+/** Adds the route table's information to the paths of an OpenAPI document, in table order. */
 export const describeRoutes = (
   paths: Readonly<Record<string, Readonly<Record<string, Operation>>>>,
 ): Json => {

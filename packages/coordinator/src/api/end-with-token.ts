@@ -2,15 +2,15 @@ import type { ServerResponse } from 'node:http'
 import type { Context } from '../context.ts'
 import type { ApiTokenRow } from '../store/api-tokens.ts'
 
-/** The longest timer that there is. */
+/** The longest delay that setTimeout supports. */
 const LONGEST_MS = 2 ** 31 - 1
 
-/** Lets an answer go on for as long as a token is good. */
+/** Keeps a response open only while the token is valid. */
 export type Hold = (token: ApiTokenRow, raw: ServerResponse) => void
 
 /**
- * Answers that take long (events, files) and uploads end with their token: when it is removed, and when its
- * time is over.
+ * Returns a function that ties a long-lived response or upload to its token. The connection is closed when
+ * the token is revoked or expires.
  */
 export const endWithToken = ({ listen, wallTime }: Pick<Context, 'listen' | 'wallTime'>): Hold => {
   const open = new Map<string, Set<ServerResponse>>()

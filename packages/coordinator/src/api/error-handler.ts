@@ -6,22 +6,22 @@ import { isDiskFault } from '../store/is-disk-fault.ts'
 import { RateError } from './rate-error.ts'
 import { remedyFor } from './remedy.ts'
 
-/** An error that lists several faults of a spec. */
+/** An error that lists the validation faults of a spec. */
 export class FaultsError extends DroverError {
   readonly faults: readonly Fault[]
-  /** `faults` says where and what, one entry each. */
+  /** Each entry of `faults` gives the location and reason of one fault. */
   constructor(faults: readonly Fault[]) {
     super('spec.invalid', `the spec has ${String(faults.length)} ${faults.length === 1 ? 'error' : 'errors'}`)
     this.faults = faults
   }
 }
 
-/** Logged where a route answers with an error that its description doesn't have. */
+/** Logged when a route responds with an error code that it doesn't declare. */
 export const UNDECLARED = "a route answered with an error that it doesn't declare"
 
 /**
- * Every error becomes a Problem of the error table: a code, what happened, what to do next; never a stack or
- * an echo.
+ * Converts every error to a Problem response with a code, message and remedy. The response never contains a
+ * stack trace or the request's input.
  */
 export const useErrorHandler = (app: FastifyInstance, log: Log): void => {
   app.setErrorHandler((error: unknown, request, reply) => {
@@ -77,7 +77,7 @@ const invalid = ({ instancePath = '', message = 'invalid', params }: Issue): str
 const FULL = ['storage.full', "the coordinator can't write to its disk"] as const
 const BAD_URL = ['request.invalid', 'this coordinator has no such path'] as const
 
-/** Error codes of Fastify; its own messages may echo what was sent. */
+/** Replacements for Fastify's errors, whose own messages may echo the request. */
 const BY_CODE: Readonly<Record<string, readonly [ErrorCode, string]>> = {
   FST_ERR_CTP_INVALID_MEDIA_TYPE: ['request.media', "this route doesn't accept the body's media type"],
   FST_ERR_CTP_BODY_TOO_LARGE: ['request.too-large', 'the body is larger than this route accepts'],

@@ -10,7 +10,7 @@ const BEAT = 15_000
 const PAGE = 1000
 const MOST_WAITING = 1_048_576
 
-/** Server-sent events: everything that happens, resumed after `Last-Event-ID` or `?after=`. */
+/** Streams all events as server-sent events, resuming after `Last-Event-ID` or `?after=`. */
 export const events: Handlers<'event'> = {
   'event.follow': async (context, request, reply) => {
     const { query, headers } = request
@@ -24,7 +24,7 @@ export const events: Handlers<'event'> = {
   },
 }
 
-/** Where events go, and which of them, and in which form. */
+/** An event stream's client: its response, which events it may see, and the conversion to its API level. */
 type Reader = {
   readonly raw: ServerResponse
   readonly sees: (event: Event) => boolean
@@ -32,8 +32,8 @@ type Reader = {
 }
 
 /**
- * Listens before it reads the history, so that nothing falls between the two; each event is written once, in
- * order. Of a reader that has gone, or cannot be served, nothing stays behind.
+ * Subscribes before reading the history so that no event is missed, and writes each event once, in order.
+ * Cleans up when the client disconnects or can't be served.
  */
 const stream = async (context: Context, reader: Reader, after: number | null): Promise<void> => {
   const { raw, sees, convert } = reader
@@ -75,8 +75,8 @@ const stream = async (context: Context, reader: Reader, after: number | null): P
 type Reading = { readonly after: number; readonly write: (event: Event) => void; readonly early: Event[] }
 
 /**
- * Page after page, as fast as the reader takes them; what came live before a page was asked for is in that
- * page or a later one.
+ * Sends stored events page by page, as fast as the client reads them. Live events buffered before a page is
+ * queried can be dropped, because that page or a later one contains them.
  */
 const history = async (context: Context, raw: ServerResponse, about: Reading): Promise<void> => {
   let from = about.after
@@ -92,7 +92,7 @@ const history = async (context: Context, raw: ServerResponse, about: Reading): P
   }
 }
 
-/** Resolves when the reader has taken what was written, or has gone. */
+/** Resolves when the client has read the buffered data or disconnected. */
 const drained = (raw: ServerResponse): Promise<void> =>
   new Promise((resolve) => {
     const go = (): void => {

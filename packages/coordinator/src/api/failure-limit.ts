@@ -3,16 +3,21 @@ import type { ApiLimits } from './limits.ts'
 const WINDOW = 60_000
 const REMEMBERED = 10_000
 
-/** Failed tokens per address: too many in a minute and the address is refused for a time, whatever it sends. */
+/**
+ * Counts failed authentications per address. After too many in a minute, the address is blocked for a while,
+ * even with a valid token.
+ */
 export type FailureLimit = {
   readonly note: (address: string) => void
-  /** Milliseconds for which the address is still refused, 0 where it is not. */
+  /** Returns how long the address remains blocked, or 0 if it isn't blocked. */
   readonly refusedFor: (address: string) => number
 }
 
 type Failures = { readonly count: number; readonly until: number }
 
-/** A limit that keeps its counts in memory, of those who failed last; `now` in ms. */
+/**
+ * Creates the limit. Counts are kept in memory, for the most recently failing addresses only. `now` is in ms.
+ */
 export const createFailureLimit = (
   now: () => number,
   { perMinute, refusedMs }: ApiLimits['failedTokens'],

@@ -3,7 +3,9 @@ import { findAheadHere } from '../ahead-here.ts'
 import { showFinding } from '../show/wait.ts'
 import type { Handlers } from './types.ts'
 
-/** What belongs to no cluster and will be needed before long, and what to do about any finding. */
+/**
+ * Handlers for findings: upcoming problems that belong to no cluster, and the remedy for any finding code.
+ */
 export const findings: Handlers<'finding'> = {
   'finding.list': async (context) =>
     (await findAheadHere(context)).map((finding) => showFinding(context.world, finding)),

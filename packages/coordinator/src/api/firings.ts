@@ -1,7 +1,7 @@
 import { showFirings } from '../show/firings.ts'
 import type { Handlers } from './types.ts'
 
-/** What the schedules of hosts did, and when they are due next. */
+/** Lists the hosts' past and upcoming scheduled jobs. */
 export const firings: Handlers<'firing'> = {
   'firing.list': async ({ world, wallTime }) => showFirings(world, wallTime()),
 }

@@ -13,7 +13,7 @@ import type { Handlers } from './types.ts'
 
 const MOST = 100
 
-/** Forecasts: list, one, its approval by hash, which starts a run, and its end without one. */
+/** Handlers for plans: list, read, discard, and approve by hash, which starts a run. */
 export const forecasts: Handlers<'forecast'> = {
   'forecast.read': async (context, { params }) => {
     const row = await found(context, params.id)
@@ -51,7 +51,10 @@ export const forecasts: Handlers<'forecast'> = {
   },
 }
 
-/** A plan may take hosts in that belong to no cluster yet: a token for one cluster doesn't reach those. */
+/**
+ * Throws if the plan adds hosts that belong to no cluster yet, because a cluster-scoped token has no access
+ * to them.
+ */
 const refuseFreeHosts = ({ world }: Context, content: Forecast): void => {
   const free = hostsOf(content).filter((id) => clusterOf(world, id)?.name !== content.cluster)
   if (free.length > 0)

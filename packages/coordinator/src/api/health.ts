@@ -3,8 +3,8 @@ import { readSetting } from '../store/settings.ts'
 import type { Handlers } from './types.ts'
 
 /**
- * Whether the coordinator and its database answer, and no host has seen a later epoch; needs no token and
- * names nothing.
+ * The health check: ok if the database works and no host has seen a newer epoch. It needs no token and
+ * reveals no names.
  */
 export const health: Handlers<'health'> = {
   'health.read': async ({ db, epoch, version, world }) => {

@@ -8,7 +8,7 @@ const checksOf = async (name: string, query = ''): Promise<HostChecks> =>
   (await call(world.coordinator, `GET /api/v1/hosts/${name}/checks${query}`, { token: world.admin }))
     .json as unknown as HostChecks
 
-/** Has the first host tell something else of its state from now on. */
+/** Makes the first host report these changes to its inventory state. */
 const tell = async (state: object): Promise<string> => {
   const { coordinator, site } = world
   const [host] = site.hosts

@@ -6,9 +6,8 @@ import { isFromPage } from './signed-in.ts'
 import type { Api } from './types.ts'
 
 /**
- * Requests must name this coordinator in their Host header, so that a rebound DNS name of somebody else leads
- * nowhere, and must not come from a page of another site: only a link to the web page may. Tokens travel in
- * Authorization alone, and a cookie beside one is a mistake.
+ * Rejects requests whose Host header doesn't name this coordinator, which prevents DNS rebinding. Also
+ * rejects cross-site requests, except links to the web page, and cookies sent along with a bearer token.
  */
 export const useHostHeader = (app: Api, context: Context): void => {
   const allowed = new Set([
@@ -28,7 +27,10 @@ export const useHostHeader = (app: Api, context: Context): void => {
   })
 }
 
-/** Through a tunnel the page has another origin than any that is advertised: the one in its Host header. */
+/**
+ * Also accepts the origin in the Host header, because through a tunnel the web page's origin isn't an
+ * advertised one.
+ */
 const refuseForeign = ({ headers, routeOptions }: FastifyRequest, origins: ReadonlySet<string>): void => {
   const { host = '', origin = `https://${host}`, cookie, 'sec-fetch-site': site } = headers
   const takesCookie = routeOptions.config.route?.right === 'public' || isFromPage(headers)

@@ -18,7 +18,7 @@ import { shownForecast } from './found.ts'
 import { refuseAlive } from './refuse-alive.ts'
 import type { Handlers } from './types.ts'
 
-/** Hosts: list, one, approve, remove, replace, checks, logs. */
+/** Handlers for hosts: list, read, approve, remove, replace, checks and logs. */
 export const hosts: Handlers<'host'> = {
   'host.list': async ({ world, now }) =>
     inPieces(
@@ -74,11 +74,13 @@ const found = (context: Context, name: string): HostRow => {
   return host
 }
 
-/** One word for all that a person has to say yes to about a host. */
+/**
+ * Approves everything that is pending for a host: a detected clone, a rollback finding, and its enrolment.
+ */
 const accept = async (context: Context, host: HostRow, by: string): Promise<HostRow> =>
   letIn(context, await seen(context, await endClone(context, host, by)), by)
 
-/** What a person has seen of a rolled-back host need not be shown again. */
+/** Clears the host's rolled-back finding, because the operator has now acknowledged it. */
 const seen = async (context: Context, host: HostRow): Promise<HostRow> => {
   const findings = host.findings.filter(({ code }) => code !== 'host.rolled-back')
   if (findings.length === host.findings.length) return host

@@ -7,10 +7,10 @@ import { readReplay, writeReplay } from '../store/idempotency.ts'
 const KEY = /^[\x21-\x7e]{8,128}$/
 
 /**
- * A POST that carries an Idempotency-Key is done once: the same key with the same body gets the stored
- * answer, also where both come at the same time, with another body a conflict. Only answers below 500 are
- * kept, and never those of routes that answer with a secret. Who hangs up does not end what was asked for:
- * the next one with the key waits for its answer.
+ * Executes a POST with an Idempotency-Key only once: a repeat, even a concurrent one, gets the stored
+ * response, and a different body is a conflict. Responses with status 500 or above, or from routes that
+ * return secrets, aren't stored. If the client disconnects, the request still completes and a repeat waits
+ * for its response.
  */
 export const useIdempotency = (app: FastifyInstance, context: Context): void => {
   const underWay = new Map<string, PromiseWithResolvers<void>>()
@@ -59,7 +59,7 @@ export const useIdempotency = (app: FastifyInstance, context: Context): void => 
   })
 }
 
-/** A POST of somebody whose token is good, to a route whose answer holds no secret. */
+/** Returns true for an authenticated POST to a route whose response contains no secret. */
 const keepsAnswer = ({ method, is404, routeOptions: { config } }: FastifyRequest): boolean =>
   method === 'POST' && !is404 && config.route?.right !== 'public' && config.route?.answersSecret !== true
 

@@ -27,7 +27,7 @@ import { tokens } from './tokens.ts'
 import { versions } from './versions.ts'
 import type { Handlers } from './types.ts'
 
-/** Who answers each route of the table; one that is missing does not compile. */
+/** The handler of every route in the route table. A missing handler is a compile error. */
 export const HANDLERS: Handlers<string> = {
   ...api,
   ...health,

@@ -9,7 +9,7 @@ import { installLine } from './install-line.ts'
 const folder = mkdtempSync(join(tmpdir(), 'drover-line-'))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
-/** In the place of curl: only one address answers, with a script that says how it was called. */
+/** A fake curl. Only one address responds, with a script that prints its input and arguments. */
 const CURL = `#!/bin/sh
 for one; do last=$one; case $one in https://*) url=$one ;; esac; done
 [ "$url" = "$ANSWERS/install.sh" ] || exit 7
@@ -19,7 +19,10 @@ writeFileSync(join(folder, 'curl'), CURL, { mode: 0o755 })
 
 const keys = { pin: 'sha256//AAAA', signing: signingKey(generateSigningPair().secret) }
 
-/** What the script of the line is called with, where one address answers; null where the line fails. */
+/**
+ * Runs the join command with one working address. Returns the install script's input and arguments, or null
+ * if the command fails.
+ */
 const called = (advertise: readonly string[], answers: string): string | null => {
   const line = installLine({ settings: { advertise }, keys } as never, 'TOKEN')
   const env = { PATH: `${folder}:${process.env['PATH'] ?? ''}`, TMPDIR: folder, ANSWERS: answers }

@@ -1,10 +1,13 @@
 import { keyText } from '@drover/protocol/node'
 import type { Context } from '../context.ts'
 
-/** IPv6 addresses have brackets, which some shells take for a pattern. */
+/** Quotes IPv6 URLs, because some shells treat their brackets as a glob. */
 const word = (url: string): string => (url.includes('[') ? `'${url}'` : url)
 
-/** The line that adds a host: it takes the script from the first address that answers, and keeps all of them. */
+/**
+ * Builds the join command for a new host. It downloads the install script from the first address that
+ * responds, and passes all addresses to it.
+ */
 export const installLine = (
   { settings: { advertise }, keys }: Pick<Context, 'settings' | 'keys'>,
   token: string,

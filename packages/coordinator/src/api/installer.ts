@@ -2,7 +2,10 @@ import { DroverError } from '@drover/protocol'
 import { installerFor } from '../assets.ts'
 import type { Handlers } from './types.ts'
 
-/** The agent's installer, with the pin and the bundle hashes of this coordinator in it; holds no secret. */
+/**
+ * Serves the agent's install script, with this coordinator's pin and bundle hashes filled in. It contains no
+ * secret.
+ */
 export const installer: Handlers<'installer'> = {
   'installer.download': async ({ assets, keys, version }, _request, reply) => {
     if (assets.bundles.length === 0)

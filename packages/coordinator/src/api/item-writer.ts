@@ -8,8 +8,8 @@ type AnyAnswer = { readonly answer?: z.ZodType; readonly params?: unknown; reado
 type Write = (value: unknown) => string
 
 /**
- * The lists that are as long as a site is large, and what is the same object in their items from one answer
- * to the next, such as a host's inventory.
+ * The lists that grow with the fleet, each with the item fields that stay the same object between responses,
+ * such as a host's inventory.
  */
 const LONG: { readonly [N in RouteName]?: readonly string[] } = {
   'cluster.list': ['spec', 'why'],
@@ -18,10 +18,10 @@ const LONG: { readonly [N in RouteName]?: readonly string[] } = {
 }
 
 /**
- * How one item of a route's list is checked and written; null where the route answers with no list. To check
- * each item takes several times as long as all else. In long lists only those parts are checked that were
- * stored, and once: the rest was just made by the code that makes the answer of the route for one, where all
- * of it is checked. For a closed API level, the conversion takes the place of the check.
+ * Returns a function that validates and serialises one list item, or null if the route returns no list.
+ * Validation takes several times as long as everything else, so long lists validate only their stored fields,
+ * once; the rest comes from the same code as the fully validated single-item route. For a closed API level,
+ * conversion replaces validation.
  */
 export const itemWriter = (name: RouteName, { isCurrent, convertItem }: AnswerForm): Write | null => {
   const { answer }: AnyAnswer = SHAPES[name]
@@ -41,7 +41,7 @@ export const itemWriter = (name: RouteName, { isCurrent, convertItem }: AnswerFo
     new Map(parts.map((key) => [key, onceFor(writerOf(element.shape[key]))])),
     convertItem,
   )
-  // as long as nothing of an item changes, it is the same object as a whole
+  // An unchanged item is the same object, so its JSON can be cached.
   return onceFor<object, string>(write) as Write
 }
 

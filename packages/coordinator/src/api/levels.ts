@@ -13,7 +13,10 @@ const readLevels = async ({ db, wallTime }: Context): Promise<ApiLevels> => ({
     .map(({ id, owner, api_level }) => ({ id, name: owner, level: api_level })),
 })
 
-/** The API level of requests that name none, for the installation and for one token. */
+/**
+ * Handlers for the default API level, which applies to requests that specify none. It is set per installation
+ * or per token.
+ */
 export const levels: Handlers<'level'> = {
   'level.read': readLevels,
 

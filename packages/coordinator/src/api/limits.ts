@@ -2,20 +2,20 @@ import type { RateClass } from '@drover/protocol'
 import type { Rate } from '@drover/protocol/wire'
 import type { ConnectionLimits } from './connections.ts'
 
-/** A budget, and what it is in words. */
+/** A rate limit, with the description used in its error message. */
 export type Budget = Rate & { readonly says: string }
 
-/** How much one person, or one address before it is known who asks, may ask for. */
+/** The API's limits. They apply per user, or per address before the caller is authenticated. */
 export type ApiLimits = {
   readonly budgets: Readonly<Record<RateClass, Budget>>
   readonly connections: ConnectionLimits
-  /** Open streams of events of one person. */
+  /** The maximum number of open event streams per user. */
   readonly streams: number
-  /** Tokens that are none, in a minute from one address, and for how many ms it is refused then. */
+  /** How many invalid tokens an address may send per minute, and how long it is then blocked. */
   readonly failedTokens: { readonly perMinute: number; readonly refusedMs: number }
 }
 
-/** The defaults. Files that hosts fetch have a budget for a whole site behind one address. */
+/** The default limits. The download budget is sized for a whole fleet behind one address. */
 export const API_LIMITS: ApiLimits = {
   budgets: {
     general: { perSecond: 5, burst: 300, says: 'the limit is 300 requests a minute' },

@@ -1,14 +1,14 @@
 import type { EventEmitter } from 'node:events'
 
-/** Characters from which on a list counts as long. */
+/** Lists of at least this many characters are written to a pooled buffer. */
 const LONG = 32_768
 const [OPEN, COMMA, CLOSE] = [0x5b, 0x2c, 0x5d]
-/** Bytes that a character takes at most. */
+/** The maximum UTF-8 size of one UTF-16 code unit. */
 const WIDEST = 3
 
 /**
- * Where long lists were written that have gone out. Two: whoever asks again at once does so a moment before
- * the response before is finished.
+ * Reusable buffers for long lists. Two are kept, because a client that polls in a tight loop sends its next
+ * request just before the previous response finishes.
  */
 const spare: Buffer[] = []
 const MOST_SPARE = 2
@@ -18,17 +18,16 @@ const takePlace = (bytes: number): Buffer => {
   return (at === -1 ? undefined : spare.splice(at, 1)[0]) ?? Buffer.allocUnsafeSlow(bytes)
 }
 
-/** The largest ones are kept. */
+/** Returns a buffer to the pool, which keeps the largest ones. */
 const giveBack = (place: Buffer): void => {
   spare.push(place)
   spare.sort((a, b) => b.length - a.length).splice(MOST_SPARE)
 }
 
 /**
- * The JSON of a list from that of its items. A long one is written into memory that the next one gets again
- * when the response is finished, item by item: half a megabyte more for each answer, or the same once more as
- * one text, would soon have the garbage collector look through all that is kept. It goes out as a whole,
- * since each part of a stream waits for whatever else is to be done in between.
+ * Joins serialised items into a JSON array. A long list is written into a pooled buffer, because allocating
+ * half a megabyte per response would soon trigger full garbage collections. It is sent in one piece, because
+ * each chunk of a stream would wait for other work on the event loop.
  */
 export const listBody = (items: readonly string[], response: EventEmitter): string | Buffer => {
   const length = items.reduce((sum, item) => sum + item.length + 1, 1)

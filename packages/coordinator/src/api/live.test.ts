@@ -18,7 +18,7 @@ const bringUp = async (): Promise<void> => {
   await world.until('done')
 }
 
-/** A picture that is kept up by the stream alone. */
+/** Maintains an overview using only the change stream. */
 const follow = async (first: Live, token: string): Promise<{ live: Live | null }> => {
   const { app } = world.coordinator
   await app.listen({ host: '127.0.0.1', port: 0 })

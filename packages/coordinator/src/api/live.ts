@@ -15,7 +15,10 @@ const writerOf = onceFor(({ convert }: AnswerForm) =>
   onceFor((change: LiveChange): string => `data: ${JSON.stringify(convert(change))}\n\n`),
 )
 
-/** For a token of one cluster: what differs in its part of the picture. The first change has all of that. */
+/**
+ * Creates a follower for a cluster-scoped token that sends only the changes to that cluster's part of the
+ * overview. Its first change contains that whole part.
+ */
 const within = (cluster: string, write: (change: LiveChange) => void): Follower => {
   let last: Pick<Live, 'clusters' | 'hosts'> = { clusters: [], hosts: [] }
   return ({ after, seq, at }, live) => {
@@ -25,7 +28,10 @@ const within = (cluster: string, write: (change: LiveChange) => void): Follower 
   }
 }
 
-/** What a reader has missed; a token for one cluster gets all of that anew instead. */
+/**
+ * Returns the changes that a client has missed. A cluster-scoped token gets none, because it is sent its
+ * whole part again.
+ */
 const missedBy = (context: Context, { cluster }: Principal, after: number): readonly LiveChange[] => {
   const missed = feedOf(context).since(after, cluster)
   if (missed === null)
@@ -33,7 +39,7 @@ const missedBy = (context: Context, { cluster }: Principal, after: number): read
   return cluster === null ? missed : []
 }
 
-/** The live picture, and its changes as server-sent events. */
+/** Handlers for the live overview, and for its changes as server-sent events. */
 export const live: Handlers<'live'> = {
   'live.read': async (context, { principal: { cluster } }) => {
     const picture = await feedOf(context).picture()

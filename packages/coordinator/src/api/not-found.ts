@@ -3,7 +3,10 @@ import type { Context } from '../context.ts'
 import { isForScreen, sendPageFile } from './page.ts'
 import type { Api } from './types.ts'
 
-/** Tells a path that no route has from a method that its route does not take; those of the web page get that. */
+/**
+ * Handles unmatched requests: serves the web page for its own paths, and distinguishes an unknown path from
+ * an unsupported method.
+ */
 export const useNotFound = (app: Api, { assets }: Pick<Context, 'assets'>): void => {
   const patterns = Object.values(ROUTES).map((route) => patternOf(route.path))
   app.setNotFoundHandler((request, reply) => {
@@ -16,6 +19,9 @@ export const useNotFound = (app: Api, { assets }: Pick<Context, 'assets'>): void
   })
 }
 
-/** Route paths hold letters, slashes and dots beside their `:name` places. */
+/**
+ * Converts a route path to a regular expression. Apart from `:name` parameters, paths contain only letters,
+ * slashes and dots.
+ */
 const patternOf = (url: string): RegExp =>
   new RegExp(`^${url.replaceAll('.', String.raw`\.`).replaceAll(/:[a-z0-9]+/gi, '[^/]+')}$`)

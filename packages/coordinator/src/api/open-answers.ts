@@ -1,6 +1,6 @@
 type Node = Readonly<Record<string, unknown>>
 
-/** An OpenAPI document, as far as it has schemas. */
+/** The parts of an OpenAPI document that contain schemas. */
 type Document = {
   readonly components: { readonly schemas: Node }
   readonly paths: Readonly<Record<string, Readonly<Record<string, { readonly responses: Node }>>>>
@@ -12,7 +12,10 @@ const mapValues = <A, B>(
 ): Record<string, B> =>
   Object.fromEntries(Object.entries(record).map(([key, value]) => [key, map(value, key)]))
 
-/** Objects may have other fields, and an `enum` becomes an `x-extensible-enum`: the values known so far. */
+/**
+ * Allows additional object properties, and turns each `enum` into an `x-extensible-enum` of the values known
+ * so far.
+ */
 const open = (node: unknown): unknown => {
   if (Array.isArray(node)) return node.map(open)
   if (typeof node !== 'object' || node === null) return node
@@ -28,8 +31,8 @@ const refsIn = (node: unknown): string[] =>
   [...JSON.stringify(node).matchAll(/"#\/components\/schemas\/(\w+)"/g)].map(([, name = '']) => name)
 
 /**
- * Describes the answers of a document as open; requests stay strict. `unreferenced` names the schemas that
- * are in answers although no route refers to them.
+ * Makes a document's response schemas extensible, while requests stay strict. `unreferenced` lists response
+ * schemas that no route refers to.
  */
 export const withOpenAnswers = <D extends Document>(document: D, unreferenced: readonly string[]): D => {
   const { schemas } = document.components

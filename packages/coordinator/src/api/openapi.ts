@@ -13,8 +13,8 @@ Send an API token with each request: \`Authorization: Bearer drvp1_…\`. Every 
 This describes API level ${String(API_LEVEL)}: name it in the header \`Drover-Api-Level\`. Answers are open, so ignore fields and states that you don't know, and show the \`text\` of a message whose code you don't know. Requests are strict. Times are milliseconds since 1970.`
 
 /**
- * OpenAPI 3.1 from the same schemas and tables that the handlers are held to. It is served, with the `urls`
- * of this coordinator; a script writes it to openapi/openapi.json, and CI compares that.
+ * Generates OpenAPI 3.1 from the same schemas and tables that the handlers are checked against, with this
+ * coordinator's `urls` as servers. A script also writes it to openapi/openapi.json, and CI checks that file.
  */
 export const useOpenApi = async (app: Api, urls: readonly string[]): Promise<void> => {
   await app.register(swagger, {
@@ -44,7 +44,7 @@ export const useOpenApi = async (app: Api, urls: readonly string[]): Promise<voi
   })
 }
 
-/** Says which field tells the members of a union apart. */
+/** Adds the discriminator property to discriminated unions. */
 const override = ({
   zodSchema,
   jsonSchema,
@@ -75,7 +75,7 @@ const transformObject: SwaggerTransformObject = (document) => {
   }) as unknown as ReturnType<SwaggerTransformObject>
 }
 
-/** A schema that reads the same coming in and going out is written once, not twice. */
+/** Merges each schema's input and output versions when they are identical. */
 const withoutTwins = (whole: string): Doc => {
   const { schemas } = (JSON.parse(whole) as Doc).components
   const text = (name: string): string =>
@@ -90,10 +90,10 @@ const withoutTwins = (whole: string): Doc => {
   return merged
 }
 
-/** What is in the events is JSON within text, so nothing can refer to it. */
+/** Events are JSON inside a text stream, so no route refers to their schema. */
 const KEPT = ['Event']
 
-/** The document without schemas that nothing refers to, directly or through others. */
+/** Removes the schemas that nothing refers to, directly or indirectly. */
 const withoutUnused = <D extends Pick<Doc, 'components'>>(document: D): D => {
   const { schemas } = document.components
   const text = JSON.stringify(document)

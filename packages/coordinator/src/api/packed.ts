@@ -5,7 +5,9 @@ import { onceFor } from '../once-for.ts'
 const jsonOf = onceFor((answer: object) => Buffer.from(JSON.stringify(answer)))
 const gzipOf = onceFor((bytes: Buffer) => gzipSync(bytes))
 
-/** Sends bytes that many readers get, compressed once for all who take that. */
+/**
+ * Sends bytes that many clients request, gzipped if the client accepts that. The compressed form is cached.
+ */
 export const sendPacked = (reply: FastifyReply, bytes: Buffer): FastifyReply => {
   reply.header('vary', 'accept-encoding')
   return /\bgzip\b(?!\s*;\s*q=0(?![.\d]*[1-9]))/.test(reply.request.headers['accept-encoding'] ?? '')
@@ -13,6 +15,6 @@ export const sendPacked = (reply: FastifyReply, bytes: Buffer): FastifyReply => 
     : reply.send(bytes)
 }
 
-/** The same of an answer in JSON. */
+/** Like `sendCompressed`, for a JSON response. */
 export const sendPackedJson = (reply: FastifyReply, answer: object): FastifyReply =>
   sendPacked(reply.type('application/json; charset=utf-8'), jsonOf(answer))

@@ -19,13 +19,16 @@ const TYPES: Readonly<Record<string, string>> = {
   svg: 'image/svg+xml',
 }
 
-/** True where a browser opens an address of the web page: all of them get the same document. */
+/** Returns true if a browser is navigating to a URL of the web page. All such URLs get the same document. */
 export const isForScreen = ({ method, url, headers }: FastifyRequest): boolean =>
   method === 'GET' &&
   headers.accept?.includes('text/html') === true &&
   /^\/(?:[ch]\/[^?]*|hosts|log|add|new|sign-in)?(?:\?|$)/.test(url)
 
-/** Sends a file of the web page; all but the document have their hash in their name. */
+/**
+ * Sends a file of the web page. All files except index.html have a hash in their name, so they can be cached
+ * forever.
+ */
 export const sendPageFile = ({ page }: Assets, reply: FastifyReply, name = 'index.html'): FastifyReply => {
   const bytes = page.get(name)
   if (bytes === undefined)

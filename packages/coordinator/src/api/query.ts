@@ -7,8 +7,8 @@ const LONGEST = 64
 type AnyShape = { readonly query?: z.ZodObject; readonly params?: unknown; readonly answer?: unknown }
 
 /**
- * Refuses a query parameter that the route doesn't have, and one that is there twice, and names those that
- * there are: who misspells one learns it, instead of getting an answer to another question.
+ * Rejects unknown or repeated query parameters and lists the valid ones, so that a typo causes an error
+ * instead of a misleading response.
  */
 export const queryCheck = (name: RouteName): ((request: FastifyRequest) => Promise<void>) => {
   const { query }: AnyShape = SHAPES[name]
@@ -25,7 +25,10 @@ export const queryCheck = (name: RouteName): ((request: FastifyRequest) => Promi
   }
 }
 
-/** A list without what is beyond `?limit=`; what belongs to other clusters than the caller's doesn't count. */
+/**
+ * Truncates a list to `?limit=`. It runs after filtering by the caller's cluster, so hidden items don't
+ * count.
+ */
 export const withinLimit = ({ query }: FastifyRequest, answer: unknown): unknown => {
   const { limit } = query as { readonly limit?: string }
   return limit !== undefined && Array.isArray(answer) ? answer.slice(0, Number(limit)) : answer

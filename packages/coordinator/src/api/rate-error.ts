@@ -1,10 +1,10 @@
 import { DroverError } from '@drover/protocol'
 
-/** Too much was asked for; `waitMs` says when to ask again. */
+/** Thrown when a rate limit is exceeded. */
 export class RateError extends DroverError {
-  /** Whole seconds, at least one: the value of Retry-After. */
+  /** The value of the Retry-After header: whole seconds, at least 1. */
   readonly retryAfter: number
-  /** `message` says which limit it is. */
+  /** `message` names the limit, and `waitMs` is the time until the client may retry. */
   constructor(message: string, waitMs: number) {
     super('request.rate', message)
     this.retryAfter = Math.max(1, Math.ceil(Math.min(waitMs, 86_400_000) / 1000))

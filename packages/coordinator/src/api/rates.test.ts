@@ -13,7 +13,7 @@ const begin = async (limits: ApiLimits): Promise<TestCoordinator> => {
 }
 const HOUR = 3_600_000
 const ample = { perSecond: 0, burst: 10_000, says: '' }
-/** Only one class is bounded, as the product bounds it. */
+/** Builds limits in which only one class has its production limit. */
 const only = (rate: RateClass): ApiLimits => {
   const budgets = Object.fromEntries(
     Object.keys(API_LIMITS.budgets).map((each) => [each, each === rate ? API_LIMITS.budgets[rate] : ample]),

@@ -7,17 +7,17 @@ import { RateError } from './rate-error.ts'
 import type { Api } from './types.ts'
 
 /**
- * Spends what a request of somebody costs, before its body is read; throws a RateError where the budget is
- * used up.
+ * Charges a request to the caller's rate limits before its body is read. Throws a RateError if a limit is
+ * exceeded.
  */
 export type Spend = (request: FastifyRequest, reply: FastifyReply, who: string) => void
 
 const STREAM_WAIT_MS = 30_000
 
 /**
- * Budgets by the class that a route declares. A class of its own is spent beside the general one, and given
- * back where the answer is an error: what was not given does not count. Downloads are spent alone, and a
- * sign-in that fails counts.
+ * Applies rate limits by the class that a route declares. A specific class is charged in addition to the
+ * general one, and refunded if the response is an error. Downloads are charged only to their own class, and
+ * failed sign-ins aren't refunded.
  */
 export const useRates = (app: Api, { now }: Pick<Context, 'now'>, limits: ApiLimits): Spend => {
   const budgets = new Map<RateClass, Budgets>(
@@ -44,7 +44,7 @@ export const useRates = (app: Api, { now }: Pick<Context, 'now'>, limits: ApiLim
   }
 }
 
-/** Counts the streams that each person, or each session of the web page, has open. */
+/** Counts the open event streams of each user or web session. */
 const createStreams = (most: number): { readonly open: (who: string, reply: FastifyReply) => void } => {
   const counts = new Map<string, number>()
   const add = (who: string, change: 1 | -1): void => {

@@ -19,7 +19,7 @@ const found = async ({ db }: Context, name: string): Promise<ReceiverRow> => {
   return row
 }
 
-/** Where word goes: list, add, test, remove. */
+/** Handlers for notification channels: list, add, test and remove. */
 export const receivers: Handlers<'receiver'> = {
   'receiver.list': async ({ db }) => (await readReceivers(db)).map(({ shown }) => shown),
 

@@ -12,13 +12,16 @@ import { unmapped } from '../unmapped.ts'
 import type { Api } from './types.ts'
 import { clusterAsked } from './within.ts'
 
-/** On a full disk these go on with a line in the service log: they make room, or end a session. */
+/**
+ * These routes free disk space or end a session, so they still run on a full disk and are only written to the
+ * service log.
+ */
 const URGENT: readonly (RouteName | undefined)[] = ['artifact.remove', 'copy.delete', 'session.end']
 const LONGEST = 300
 
 type Deed = Omit<NewAuditEntry, 'at' | 'outcome' | 'of' | 'why'>
 
-/** What its path names or, for what is made, its body. */
+/** Returns the request's target: its path parameters or, when it creates something, the name in its body. */
 const namedBy = ({ params, body }: FastifyRequest): string =>
   (Object.values(params as Readonly<Record<string, string>>).join('/') || (textIn(body, 'name') ?? '')).slice(
     0,
@@ -31,7 +34,7 @@ const planOf = async ({ db }: Context, { routeOptions, params }: FastifyRequest)
   return about === 'forecast' ? id : null
 }
 
-/** Null for what only reads, and for whoever hasn't shown who they are. */
+/** Returns the action to audit, or null for read-only and unauthenticated requests. */
 const deedIn = async (context: Context, request: FastifyRequest): Promise<Deed | null> => {
   const what = request.routeOptions.config.name ?? ''
   const { name: who, token = null, session } = (request as Partial<FastifyRequest>).principal ?? {}
@@ -50,7 +53,7 @@ const deedIn = async (context: Context, request: FastifyRequest): Promise<Deed |
   }
 }
 
-/** Why an answer is a refusal, or the plan that it is. */
+/** Extracts audit fields from a response: the reason for a refusal, or the ID and hash of a new plan. */
 const readAnswer = (status: number, payload: unknown): Partial<NewAuditEntry> => {
   const text = typeof payload === 'string' ? payload : '{}'
   if (status >= 400)
@@ -63,8 +66,8 @@ const readAnswer = (status: number, payload: unknown): Partial<NewAuditEntry> =>
 }
 
 /**
- * Writes a line of the audit log before anything is done for a request, and one with its outcome before it is
- * answered. What can't be written down isn't done.
+ * Writes one audit entry before a request is handled, and one with its outcome before the response is sent.
+ * If the first entry can't be written, the request isn't executed.
  */
 export const useRecord = (app: Api, context: Context): void => {
   const asked = new WeakMap<FastifyRequest, { readonly deed: Deed; readonly of: number | null }>()
@@ -85,7 +88,8 @@ export const useRecord = (app: Api, context: Context): void => {
     asked.set(request, { deed, of })
   })
   app.addHook('onSend', async (request, { statusCode }, payload) => {
-    // An answer that is repeated for its Idempotency-Key is in the log already; a flood isn't worth the disk.
+    // Skip idempotent replays, which are already logged, and rate-limited requests, which could fill the
+    // disk.
     const isNews = statusCode !== 429 && (request.replay === null || statusCode >= 400)
     const { deed = isNews ? await deedIn(context, request) : null, of = null } = asked.get(request) ?? {}
     if (deed === null) return payload

@@ -3,7 +3,10 @@ import { saveRestore } from '../loop/restore-hold.ts'
 import { showRecovery } from '../show/recovery.ts'
 import type { Handlers } from './types.ts'
 
-/** The hold after a restore of the coordinator's database: the report, and its confirmation by an admin. */
+/**
+ * Handlers for recovery after the coordinator's database was restored: read the report, and confirm it as an
+ * admin to resume automatic actions.
+ */
 export const recovery: Handlers<'recovery'> = {
   'recovery.read': async (context) => showRecovery(context),
 

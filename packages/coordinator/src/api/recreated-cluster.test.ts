@@ -39,7 +39,7 @@ const recreate = async (): Promise<string> => {
   return create()
 }
 
-/** A backup arrives; its content is text, so that a download can be compared. */
+/** Stores a backup. Its content is text, so that a download is easy to compare. */
 const backUp = async (name: string, at?: number): Promise<Snapshot & { readonly content: string }> => {
   const { context, clock } = world.coordinator
   clock.advance(1000)

@@ -4,7 +4,10 @@ import type { HostRow } from '../store/hosts.ts'
 import { stillHeard } from '../world/still-heard.ts'
 import { clusterOf } from '../world/world.ts'
 
-/** Throws resource.conflict for a host in a cluster of which anybody still hears. */
+/**
+ * Throws resource.conflict if a cluster's host is still alive: its agent is connected, its Node is Ready, or
+ * etcd members reach it.
+ */
 export const refuseAlive = ({ world, now }: Context, host: HostRow): void => {
   const { name } = host
   const cluster = clusterOf(world, host.id)

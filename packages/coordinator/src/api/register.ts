@@ -9,7 +9,10 @@ import { inWordsOf } from './remedy.ts'
 import type { Api } from './types.ts'
 import { withinCluster } from './within.ts'
 
-/** Puts every route of the table into the app; those that take a file read no JSON. */
+/**
+ * Registers every route of the route table. File upload routes get their own scope with a streaming body
+ * parser.
+ */
 export const registerRoutes = (app: Api, context: Context): void => {
   const take = (to: Api, takes: Route['takes']): void => {
     for (const name of ROUTE_NAMES) if (routeOf(name).takes === takes) register(to, context, name)
@@ -53,7 +56,7 @@ type AnyShape = {
   readonly answer?: z.ZodType
 }
 
-/** What Fastify checks by, and OpenAPI is written from. */
+/** Builds the route's Fastify schema, which drives both validation and the OpenAPI document. */
 const schemaOf = (name: RouteName): Readonly<Record<string, unknown>> => {
   const { params, query, body, answer }: AnyShape = SHAPES[name]
   const { status = 200 } = routeOf(name)

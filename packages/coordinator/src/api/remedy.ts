@@ -1,7 +1,10 @@
 import type { FastifyRequest } from 'fastify'
 import { ERRORS, type ErrorCode, type RouteName, ROUTE_NAMES, ROUTES, type RunShown } from '@drover/protocol'
 
-/** Which route does what a command of `drover` does; the longer one first where two begin alike. */
+/**
+ * Maps `drover` commands to the equivalent routes. When two commands share a prefix, the longer one must come
+ * first.
+ */
 const ROUTE_OF: readonly (readonly [command: string, route: RouteName])[] = [
   ['adopt', 'cluster.adopt'],
   ['api-level', 'level.set'],
@@ -28,15 +31,15 @@ const ROUTE_OF: readonly (readonly [command: string, route: RouteName])[] = [
 
 const lineOf = (name: RouteName): string => `${ROUTES[name].method} ${ROUTES[name].path}`
 
-/** The list that a route's own things are in. */
+/** Returns the list route for the same resource as the given route. */
 const listFor = (asked: RouteName | undefined): RouteName => {
   const noun = asked?.slice(0, asked.indexOf('.'))
   return ROUTE_NAMES.find((name) => name === `${String(noun)}.list`) ?? 'api.description'
 }
 
 /**
- * Advice for people with the `drover` command, said for those who call the API: `POST /api/v1/runs/:id/retry`
- * instead of `drover retry`. `asked` is the route that they called. What only a command does stays as it is.
+ * Rewrites a remedy for API clients, e.g. `drover retry` to `POST /api/v1/runs/:id/retry`. `calledRoute` is
+ * the route that the client called. Commands without an equivalent route are left unchanged.
  */
 export const forApi = (advice: string, asked?: RouteName): string =>
   advice.replaceAll(/(\b[Rr]un )?`drover ([^`]+)`/g, (whole, run: string | undefined, command: string) => {
@@ -49,19 +52,19 @@ export const forApi = (advice: string, asked?: RouteName): string =>
   })
 
 /**
- * The `drover` command has never sent a User-Agent; everything else that speaks HTTP does. Who uses the web
- * page has that command too.
+ * Returns true for the CLI, which unlike other HTTP clients sends no User-Agent, and for the web page, whose
+ * users also have the CLI.
  */
 const isDrover = ({ headers }: FastifyRequest): boolean =>
   headers['user-agent'] === undefined || headers['x-drover-key'] !== undefined
 
-/** What to do about an error, in the words of whoever asks. */
+/** Returns an error's remedy, phrased as CLI commands or API routes depending on the client. */
 export const remedyFor = (request: FastifyRequest, code: ErrorCode): string => {
   const { remedy } = ERRORS[code]
   return isDrover(request) ? remedy : forApi(remedy, request.routeOptions.config.name)
 }
 
-/** The routes that answer with runs: their steps that failed have remedies. */
+/** The routes that return runs, whose failed steps contain remedies. */
 const OF_RUNS: readonly RouteName[] = [
   'forecast.approve',
   'run.list',
@@ -73,7 +76,7 @@ const OF_RUNS: readonly RouteName[] = [
   'run.retry',
 ]
 
-/** The answer of a route, with the remedies in it in the words of whoever asks. */
+/** Rewrites the remedies in a response as API routes, unless the client is the CLI or the web page. */
 export const inWordsOf = (request: FastifyRequest, answer: unknown): unknown => {
   const { name } = request.routeOptions.config
   if (isDrover(request) || name === undefined || !OF_RUNS.includes(name)) return answer

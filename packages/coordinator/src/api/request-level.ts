@@ -10,7 +10,7 @@ import type { Api } from './types.ts'
 
 const NEWEST_CLOSED = CLOSED_LEVELS.length
 
-/** A client that is newer than this coordinator gets the newest level that there is. */
+/** Parses the API level header. A client newer than this coordinator gets the newest available level. */
 const namedLevel = (header: string | readonly string[]): number => {
   if (typeof header === 'string' && /^[1-9]\d{0,5}$/.test(header)) return Math.min(Number(header), API_LEVEL)
   throw new DroverError(
@@ -19,7 +19,10 @@ const namedLevel = (header: string | readonly string[]): number => {
   )
 }
 
-/** The ID alone decides, without the secret: public routes and refusals need the token's level too. */
+/**
+ * Returns the token's ID without verifying its secret, because public routes and error responses also need
+ * the token's API level.
+ */
 const tokenIdOf = ({ headers: { authorization = '' } }: FastifyRequest): string | null => {
   const parsed = parseToken('api', authorization.replace(/^Bearer /, ''))
   return parsed.ok ? parsed.token.id : null
@@ -28,14 +31,16 @@ const tokenIdOf = ({ headers: { authorization = '' } }: FastifyRequest): string 
 const defaultLevel = async (db: Db, tokenId: string | null): Promise<number> =>
   (tokenId === null ? null : await readApiToken(db, tokenId))?.api_level ?? readDefaultApiLevel(db)
 
-/** The drover commands before 0.2.0 begin with exactly these headers, in lower case, and send no User-Agent. */
+/**
+ * Detects CLI versions before 0.2.0. They send exactly these headers first, in lower case, and no User-Agent.
+ */
 const isReleasedCli = ({ raw: { rawHeaders }, headers }: FastifyRequest): boolean =>
   [0, 2, 4, 5].map((index) => rawHeaders[index]).join() === 'host,authorization,connection,close' &&
   headers['user-agent'] === undefined
 
 /**
- * Such a command would start a change and then fail to read the answer, without a hint at the API level. It
- * prints errors as they are, so it gets one that has the fix.
+ * An old CLI would start a change and then fail to parse the response, with no hint about API levels. It
+ * prints errors verbatim, so send it an error that contains the fix.
  */
 const refuseReleasedCli = (request: FastifyRequest, tokenId: string): never => {
   const level = request.apiLevel
@@ -46,7 +51,7 @@ const refuseReleasedCli = (request: FastifyRequest, tokenId: string): never => {
   )
 }
 
-/** Gives each request its API level: the one that it names, else its token's default, else the installation's. */
+/** Sets each request's API level: from its header, else its token's default, else the installation's. */
 export const useApiLevel = (app: Api, { db }: Context): void => {
   app.decorateRequest('apiLevel', API_LEVEL)
   app.addHook('onRequest', async (request, reply) => {

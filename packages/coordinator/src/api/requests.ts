@@ -3,7 +3,7 @@ import { showRequest } from '../loop/requests.ts'
 import { readRequest } from '../store/requests.ts'
 import type { Handlers } from './types.ts'
 
-/** Requests: one, also after it has ended. */
+/** Reads a one-off request, such as for a snapshot or kubeconfig, even after it has ended. */
 export const requests: Handlers<'request'> = {
   'request.read': async ({ db }, { params }) => {
     const row = await readRequest(db, params.id)

@@ -13,7 +13,10 @@ const refuseHigherRole = ({ role }: Principal, needed: ApiRole, token: string): 
 const unknownToken = (id: string): DroverError =>
   new DroverError('resource.unknown', `there is no valid token ${id} that you could remove`)
 
-/** The tokens that were made from one by rotation, directly or not, without the branch of `except`. */
+/**
+ * Returns the tokens derived from a token by rotation, directly or indirectly, excluding the branch of
+ * `except`.
+ */
 const twinsOf = (all: readonly ApiTokenRow[], id: string, except?: string): readonly ApiTokenRow[] => {
   const byOrigin = Map.groupBy(
     all.filter((row) => row.id !== except),
@@ -24,7 +27,10 @@ const twinsOf = (all: readonly ApiTokenRow[], id: string, except?: string): read
   return twins
 }
 
-/** Whoever had `removed` could have created these. Its owner may have too, so they are only named. */
+/**
+ * Returns true if a holder of `removed` could have created `row`. Its rightful owner may have done so, so
+ * such tokens are only reported, not revoked.
+ */
 const mayComeFrom = (removed: ApiTokenRow, row: ApiTokenRow): boolean =>
   row.created_at >= removed.created_at &&
   row.expires_at <= removed.expires_at &&
@@ -32,20 +38,29 @@ const mayComeFrom = (removed: ApiTokenRow, row: ApiTokenRow): boolean =>
   mayGive(removed.role, row.role) &&
   (row.created_by === removed.owner || row.owner === removed.owner)
 
-/** Rotation keeps these. It finds the tokens that `removed` comes from, and twins from before 0.2.0. */
+/**
+ * Compares the fields that rotation preserves. This finds the ancestors of `removed`, and tokens rotated
+ * before 0.2.0.
+ */
 const isAlike = (removed: ApiTokenRow, row: ApiTokenRow): boolean =>
   (['owner', 'role', 'cluster', 'expires_at'] as const).every((column) => row[column] === removed[column])
 
 const idsOf = (rows: readonly ApiTokenRow[]): string[] => rows.map(({ id }) => id)
 
-/** One's own token, one that one has created or, as an admin, any; never one of a higher role. */
+/**
+ * Callers may revoke tokens that they own or created, and admins may revoke any. No caller may revoke a token
+ * with a higher role.
+ */
 const refuseOthers = (principal: Principal, row: ApiTokenRow): void => {
   const isOwn = row.owner === principal.name || row.created_by === principal.name
   if (principal.role !== 'admin' && !isOwn) throw unknownToken(row.id)
   refuseHigherRole(principal, row.role, `a token with the role ${row.role}`)
 }
 
-/** The twins end even if the token itself has ended before: whoever stole it may have done that. */
+/**
+ * Revokes the token's rotation descendants even if the token is already revoked, because a thief may have
+ * rotated and revoked it.
+ */
 const revokeApiToken = async (context: Context, id: string, principal: Principal): Promise<TokenRevoked> => {
   const all = await readApiTokens(context.db)
   const row = all.find((one) => one.id === id)
@@ -69,7 +84,10 @@ const revokeApiToken = async (context: Context, id: string, principal: Principal
   }
 }
 
-/** Revokes a join token, or an API token with its twins. The caller's own token is never ended as a twin. */
+/**
+ * Revokes a join token, or an API token and its rotation descendants. The caller's own token is never revoked
+ * as a descendant.
+ */
 export const revokeToken = async (
   context: Context,
   id: string,
@@ -85,8 +103,8 @@ export const revokeToken = async (
 }
 
 /**
- * Ends the caller's own token, and its twins except the newest. That one is the caller's replacement; an
- * earlier one may belong to whoever made the rotation necessary.
+ * Revokes the caller's own token and its rotation descendants, except the newest. The newest is the caller's
+ * replacement, while earlier ones may belong to an attacker.
  */
 export const endOwnToken = (context: Context, row: ApiTokenRow): Promise<void> =>
   context.turn(async () => {

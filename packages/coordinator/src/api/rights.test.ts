@@ -47,7 +47,7 @@ const pathOf = (url: string): string =>
 const routes: readonly Route[] = Object.values(ROUTES)
 
 const ask = async ({ method, path }: Route, token?: string): Promise<number> => {
-  // Failed tokens are counted per minute; that limit has its own test.
+  // Advance the clock so that failed tokens don't hit the per-minute limit, which has its own test.
   world.coordinator.clock.advance(61_000)
   const line = `${method} ${pathOf(path)}` as 'GET /'
   return (
@@ -76,7 +76,7 @@ describe('every route', () => {
   it('lets in the roles that have its right, and answers 403 to the others', async () => {
     for (const route of routes.filter(({ gives, right }) => gives !== 'events' && right !== 'ticket')) {
       for (const role of ROLES) {
-        // One of the routes ends the token that it is called with.
+        // This route revokes the token that calls it, so use a fresh one.
         const isLast = route.method === 'DELETE' && route.path === '/api/v1/access/own'
         const token = isLast ? await world.coordinator.token(role) : world.tokens[role]
         const status = await ask(route, token)

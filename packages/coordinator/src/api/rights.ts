@@ -18,8 +18,8 @@ import { refuseOutside } from './within.ts'
 const NOBODY: Principal = { name: 'nobody', role: 'viewer', cluster: null, token: null }
 
 /**
- * Every route must be in the table, which has its right (else the boot fails), and every request is judged by
- * it, and by what its caller may still ask for, before its body is used.
+ * Authenticates, rate-limits and authorises every request before its body is used. Startup fails if a route
+ * is missing from the route table, which defines its required right.
  */
 export const useRights = (app: Api, context: Context, limits: ApiLimits = API_LIMITS): void => {
   app.decorateRequest('principal')
@@ -34,7 +34,7 @@ export const useRights = (app: Api, context: Context, limits: ApiLimits = API_LI
   const whoAsks = ({ headers, ip, routeOptions }: FastifyRequest, right: Right): Promise<Principal> => {
     if (right === 'ticket')
       return identify(addressKey(ip), async () => bearerOf(context, headers.authorization))
-    // A session that has ended is no guess: it mustn't lock the drover command out at the same address.
+    // An expired web session isn't a guessed token, so it must not get the CLI at the same address blocked.
     if (isFromPage(headers)) return signedIn(context, headers, routeOptions.config.name ?? '')
     return identify(addressKey(ip), () => principalOf(context.db, headers.authorization, context.wallTime()))
   }
@@ -50,7 +50,10 @@ export const useRights = (app: Api, context: Context, limits: ApiLimits = API_LI
   })
 }
 
-/** Judges a person's request by the role and the cluster of the token; what takes long ends with the token. */
+/**
+ * Authorises a user's request by the token's role and cluster scope. Long-lived responses are closed when the
+ * token is revoked or expires.
+ */
 const admitter = (
   context: Context,
 ): ((request: FastifyRequest, reply: FastifyReply, right: Right) => Promise<void>) => {
@@ -68,13 +71,18 @@ const admitter = (
   }
 }
 
-/** The host whose order the ticket is of; it may do what its ticket is for, and nothing else. */
+/**
+ * Returns the principal for the host that a ticket's order belongs to. It may do only what the ticket allows.
+ */
 const bearerOf = (context: Context, header: string | undefined): Principal => ({
   ...NOBODY,
   name: `host ${readTicket(context, header).order.host}`,
 })
 
-/** Tells whose token it is; an address that failed too often is refused before its token is looked at. */
+/**
+ * Wraps authentication with the failure limit. An address with too many failures is rejected before its token
+ * is checked.
+ */
 const identifier = (
   { now }: Context,
   limits: ApiLimits,

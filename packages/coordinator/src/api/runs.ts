@@ -9,12 +9,12 @@ import { readRun, readRuns, type RunRow } from '../store/runs.ts'
 import { requireApprovalRole } from './approval-role.ts'
 import type { Handlers } from './types.ts'
 
-/** Runs: list, one, cancel, pause, resume, retry, and what the drover command dialled for one. */
+/** Handlers for runs: list, read, cancel, pause, resume, retry, and receive the CLI's probe results. */
 export const runs: Handlers<'run'> = {
   'run.list': async (context, { query, principal }) => {
     const { cluster = principal.cluster, limit } = query
     const before = query.before === undefined ? null : await readRun(context.db, query.before)
-    // a run elsewhere is as unknown to a token for one cluster as one that was never there
+    // To a cluster-scoped token, another cluster's run must look like one that doesn't exist.
     const isOutside = principal.cluster !== null && before?.cluster !== principal.cluster
     if (query.before !== undefined && (before === null || isOutside))
       throw new DroverError('request.invalid', `there is no run ${query.before} that a page could follow`)
@@ -51,7 +51,7 @@ const found = async (context: Context, id: string): Promise<RunRow> => {
   return row
 }
 
-/** Continuing a run carries out its plan, so it needs the role that the approval needed. */
+/** Continuing a run executes its plan, so it requires the same role as approving that plan. */
 const foundToContinue = async (context: Context, id: string, role: ApiRole): Promise<RunRow> => {
   const run = await found(context, id)
   const plan = await readForecast(context.db, run.forecast)

@@ -13,7 +13,7 @@ const FLAGS = 'Path=/; Secure; HttpOnly; SameSite=Strict'
 
 type Link = Pick<SessionRow, 'token_id' | 'wall' | 'ends_at'> & { readonly until: number }
 
-/** Links that haven't been used, by their digest. */
+/** Unused sign-in links, keyed by their digest. */
 const linksOf = onceFor((_context: Context) => new Map<string, Link>())
 
 const newSecret = (): string => randomBytes(32).toString('base64url')
@@ -33,7 +33,10 @@ const show = ({ name, role, cluster }: Principal, session: SessionRow): Session 
   endsAt: session.ends_at,
 })
 
-/** Sessions of the web page: a link that works once, what it is traded for, and their end. */
+/**
+ * Handlers for web sessions: create a single-use sign-in link, exchange it for a session, and read or end the
+ * session.
+ */
 export const sessions: Handlers<'session'> = {
   'session.link': async (context, { body: { wall }, principal: { token } }) => {
     if (token === null) throw new DroverError('auth.missing', 'this needs an API token')

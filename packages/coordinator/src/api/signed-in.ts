@@ -6,18 +6,21 @@ import type { Context } from '../context.ts'
 import { type Principal, readApiToken } from '../store/api-tokens.ts'
 import { readSession, type SessionRow } from '../store/sessions.ts'
 
-/** The name of the cookie; its prefix has browsers keep it to this host, and to HTTPS. */
+/** The session cookie's name. The `__Host-` prefix makes browsers restrict it to this host and to HTTPS. */
 export const COOKIE = '__Host-drover'
 const IDLE_MS = 30 * 60_000
 
-/** What is stored of a cookie, a key or a link. */
+/** Hashes a session cookie, key or sign-in link. Only this digest is stored. */
 export const digestOf = (secret: string): string => createHash('sha256').update(secret).digest('hex')
 
-/** When a session ends unless somebody uses the page; null: never for that. */
+/**
+ * Returns when a session expires without further user input, or null for a wall display, which has no idle
+ * timeout.
+ */
 export const idleAt = ({ wall, input_at }: SessionRow): Time | null =>
   wall === 1 ? null : input_at + IDLE_MS
 
-/** Whom a session speaks for; null where it has ended, or its token has. */
+/** Returns a session's principal, or null if the session or its token has expired or been revoked. */
 export const principalIn = async (
   { db, wallTime }: Context,
   session: SessionRow | null,
@@ -34,18 +37,19 @@ export const principalIn = async (
   }
 }
 
-/** False once the session that somebody came with has ended. */
+/** Returns false once the principal's web session has ended. Always true for bearer tokens. */
 export const isStillSignedIn = async (context: Context, { session }: Principal): Promise<boolean> =>
   session === undefined ||
   (await principalIn(context, await readSession(context.db, session.cookie))) !== null
 
-/** True for a request that means to come from the web page. */
+/** Returns true if a request claims to come from the web page. */
 export const isFromPage = (headers: IncomingHttpHeaders): boolean =>
   headers['x-drover-key'] !== undefined && headers.authorization === undefined
 
 /**
- * Who uses the web page. Cookies ignore ports, so other services of the host get this one too: it is worth
- * nothing without the key, which only the page's own origin can read.
+ * Authenticates a request from the web page. Cookies ignore ports, so other services on the same host also
+ * receive the session cookie. It is therefore valid only with the session key, which only the page's own
+ * origin can read.
  */
 export const signedIn = async (
   context: Context,

@@ -7,7 +7,7 @@ import { foundCluster, shownForecast } from './found.ts'
 import type { Handlers } from './types.ts'
 import { refuseOnto } from './within.ts'
 
-/** Snapshots: list, take, delete, restore. */
+/** Handlers for snapshots: list, list restore points, take, delete and restore. */
 export const snapshots: Handlers<'snapshot'> = {
   'snapshot.list': async ({ world }) => showSnapshots(world),
 

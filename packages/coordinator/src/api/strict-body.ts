@@ -3,14 +3,17 @@ import { DroverError, parseStrictJson, STRICT_JSON_LIMITS } from '@drover/protoc
 import { decodeText, fromUtf8 } from '@drover/protocol/node'
 
 const LIMITS = { ...STRICT_JSON_LIMITS, string: 300_000 }
-/** The route's schema limits a spec and its files, because it can name the one that is too long. */
+/**
+ * Strings are unlimited here. The route's schema limits the spec and its files instead, because it can name
+ * the one that is too long.
+ */
 const SPEC_LIMITS = { ...STRICT_JSON_LIMITS, string: Infinity }
 const YAML = /^(?:application|text)\/(?:x-)?yaml(?: ?; ?charset="?utf-8"?)?$/i
 const MEDIA = /^application\/json(?: ?; ?charset="?utf-8"?)?$/i
 
 /**
- * Replaces Fastify's JSON parser by the strict one: no duplicate keys, no `__proto__`, no BOM, safe integers
- * only, UTF-8 only. Where a spec is wanted it may also come as it is, in YAML, however it was saved.
+ * Replaces Fastify's JSON parser with a strict one: UTF-8 and safe integers only, and no duplicate keys,
+ * `__proto__` or BOM. Routes that take a spec also accept raw YAML in any supported text encoding.
  */
 export const useStrictJson = (app: FastifyInstance): void => {
   app.removeAllContentTypeParsers()

@@ -3,12 +3,15 @@ import type { Context } from '../context.ts'
 import { onceFor } from '../once-for.ts'
 import type { Handlers } from './types.ts'
 
-/** The keys and the epoch are those of a start, so one record is enough. */
+/** The keys and epoch don't change while the coordinator runs, so the record is signed once. */
 const recordOf = onceFor(({ keys: { signing, pin }, epoch }: Context): string =>
   signSuccession({ serial: epoch, key: toText(signing.publicKey), pin }, signing),
 )
 
-/** How those who know this coordinator by older keys learn that it is the same one. */
+/**
+ * Serves the signed chain of key changes, with which clients that know an older key verify that this is the
+ * same coordinator.
+ */
 export const succession: Handlers<'succession'> = {
   'succession.read': async (context) => ({
     succession: [...context.keys.succession, recordOf(context)],

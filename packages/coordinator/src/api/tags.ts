@@ -21,7 +21,7 @@ const ACCESS = {
 const FILES = { name: 'Files', description: 'What hosts download' }
 const COORDINATOR = { name: 'Coordinator', description: 'The coordinator itself, and what happens' }
 
-/** Under which heading the routes of each noun are listed. */
+/** The OpenAPI tag for each route name prefix. */
 export const TAGS: { readonly [N in Noun]: Tag } = {
   host: HOSTS,
   cluster: CLUSTERS,

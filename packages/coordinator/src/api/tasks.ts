@@ -1,7 +1,7 @@
 import { showTasks } from '../show/tasks.ts'
 import type { Handlers } from './types.ts'
 
-/** The coordinator's background tasks. */
+/** Lists the coordinator's background tasks and their status. */
 export const tasks: Handlers<'task'> = {
   'task.list': async ({ world }) => showTasks(world),
 }

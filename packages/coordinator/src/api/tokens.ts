@@ -10,7 +10,7 @@ import type { Handlers } from './types.ts'
 
 const MANY = 50
 
-/** Tokens: list, make a join token with its install line, revoke. */
+/** Handlers for tokens: list, create a join token with its join command, and revoke. */
 export const tokens: Handlers<'token'> = {
   'token.list': async ({ db }) => [
     ...(await readJoinTokens(db)).map(showJoin),
@@ -49,7 +49,7 @@ export const tokens: Handlers<'token'> = {
   'token.revoke': (context, { params: { id }, principal }) => revokeToken(context, id, principal),
 }
 
-/** A new host takes the name of another only where that one is away and works in no cluster. */
+/** A new host may take over another host's name only if that host is offline and in no cluster. */
 const refuseReplace = ({ world }: Context, { replace, count }: JoinTokenBody): void => {
   if (replace === undefined) return
   if (count !== 1)

@@ -18,47 +18,47 @@ import type { Principal } from '../store/api-tokens.ts'
 
 declare module 'fastify' {
   interface FastifyRequest {
-    /** Who asks; set before any handler runs. */
+    /** The caller. Set before any handler runs. */
     principal: Principal
-    /** The API level that its answer is written for. */
+    /** The API level that the response is converted to. */
     apiLevel: number
-    /** Set where the answer is to be kept under an Idempotency-Key. */
+    /** Set if the response must be stored under an Idempotency-Key. */
     replay: { readonly key: string; readonly digest: string; readonly done: () => void } | null
-    /** What the request spent of a class of its own. */
+    /** The specific rate limit class that the request was charged to, so that it can be refunded. */
     spent: { readonly rate: RateClass; readonly who: string } | null
   }
   interface FastifyContextConfig {
-    /** What the table says of this route; one without it fails the boot. */
+    /** The route's entry in the route table. Startup fails for a route without one. */
     route?: Route
-    /** Its name there. */
+    /** The route's name in the route table. */
     name?: RouteName
-    /** The codes of all errors that the route may answer with. */
+    /** All error codes that the route may respond with. */
     errors?: readonly ErrorCode[]
   }
 }
 
-/** The HTTPS app; schemas of its routes are zod. */
+/** The coordinator's Fastify app, with zod schemas for its routes. */
 export type Api = FastifyInstance<Server, IncomingMessage, ServerResponse, FastifyBaseLogger, ZodTypeProvider>
 
 type Part<K extends RouteName, Name extends string> = Name extends keyof RouteAsked<K>
   ? RouteAsked<K>[Name]
   : undefined
 
-/** A request whose params, query and body are of the shapes of its route. */
+/** A request whose params, query and body are typed by its route's schemas. */
 export type Asked<K extends RouteName> = FastifyRequest<{
   Params: Part<K, 'params'>
   Querystring: Part<K, 'query'>
   Body: (typeof ROUTES)[K] extends { readonly takes: 'file' } ? Readable : Part<K, 'body'>
 }>
 
-/** Answers one route: with what its shape says or, where that is no JSON, through `reply`. */
+/** Handles one route. It returns the response body for JSON routes, and sends through `reply` otherwise. */
 export type Handler<K extends RouteName> = (
   context: Context,
   request: Asked<K>,
   reply: FastifyReply,
 ) => Promise<K extends JsonRoute ? RouteAnswer<K> : FastifyReply>
 
-/** A handler for each route of a noun, such as `host`. */
+/** A handler for every route with the given name prefix, such as `host`. */
 export type Handlers<Noun extends string> = {
   readonly [K in RouteName as K extends `${Noun}.${string}` ? K : never]: Handler<K>
 }

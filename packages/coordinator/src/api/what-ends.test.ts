@@ -6,7 +6,7 @@ import { expect, it } from 'vitest'
 const DAY = 86_400_000
 const site = useSite()
 
-/** The server tells its certificates; the Drover agent of the other host is too old for that. */
+/** Makes the server report its certificates. The other host's Drover agent is too old to report any. */
 const tellCertificates = async (end: number): Promise<void> => {
   const [host] = site.site.hosts
   const { state } = inventoryOf(host)

@@ -4,7 +4,7 @@ import { call, type TestAnswer } from '@drover/test/kit/coordinator/call.ts'
 import { startTestCoordinator, type TestCoordinator } from '@drover/test/kit/coordinator/coordinator.ts'
 import { enrolLarge, SMALL } from '@drover/test/kit/coordinator/drive.ts'
 
-/** Things of cluster `home`, as paths name them. */
+/** The names and IDs of a cluster's resources, as used in paths. */
 type Things = Readonly<Record<string, string>>
 const world = {} as { coordinator: TestCoordinator; admin: string; home: Things; other: Things }
 
@@ -16,7 +16,7 @@ const specOf = (cluster: string, server: string): string =>
     .replace('{ select: { role: server } }', `{ names: [${server}] }`)
     .replace(/^agents: .*\n/m, '')
 
-/** A cluster of one host with a run, a request and tokens. */
+/** Creates a one-host cluster with a run, a request and tokens. */
 const found = async (cluster: string, host: string): Promise<Things> => {
   const { admin } = world
   const plan = `POST /api/v1/clusters/${cluster}/forecast`
@@ -45,10 +45,10 @@ beforeAll(async () => {
 })
 afterAll(() => world.coordinator.remove())
 
-/** A token has no session that these could be about. */
+/** These routes need a web session, which a bearer token doesn't have. */
 const OF_SESSION: ReadonlySet<RouteName> = new Set(['session.read', 'session.input', 'session.end'])
 
-/** The one that ends the token itself comes last. */
+/** The routes that need a token. The one that revokes the caller's token comes last. */
 const guarded = (Object.entries(ROUTES) as [RouteName, Route][])
   .filter(([, { right, gives }]) => right !== 'public' && right !== 'ticket' && gives !== 'events')
   .filter(([name]) => !OF_SESSION.has(name))
@@ -65,7 +65,7 @@ const lineOf = ({ method, path, about }: Route, things: Things): string =>
     .replace(':sha256', 'a'.repeat(64))
     .replace(/remedies$/, 'remedies?codes=finding.drain-held')}`
 
-/** All that is stored, but for tokens that a test has made. */
+/** Dumps the database, except for the API tokens, which the tests create. */
 const stored = async (): Promise<unknown> => {
   const { db } = world.coordinator.context
   const tables = [
@@ -106,7 +106,7 @@ describe('a token for one cluster', () => {
     for (const [name, route] of guarded.filter(
       ([, { method, right, about }]) => method === 'GET' && right === 'read' && about !== 'site',
     )) {
-      // these ask hosts, or need to be told what for
+      // Skip the routes that query hosts or need further parameters.
       if (['host.logs', 'host.component', 'cluster.component', 'cluster.members'].includes(name)) continue
       expect([name, (await ask(lineOf(route, world.home), token)).status]).toEqual([name, 200])
     }

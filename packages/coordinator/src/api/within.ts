@@ -6,7 +6,7 @@ import { readFirstEvent } from '../store/events.ts'
 import { findEarlierCopy } from '../world/find-copy.ts'
 import { clusterOf, hostByName } from '../world/world.ts'
 
-// A token for one cluster is held to it here alone, by what the table says that a route is about.
+// Cluster-scoped tokens are enforced only in this file, based on each route's subject in the route table.
 
 type Owner = { readonly cluster: string | null } | null
 type Find = (context: Context, name: string) => Owner | Promise<Owner>
@@ -20,7 +20,10 @@ const ofToken: Find = async ({ db }, id) =>
 
 const never: Find = () => null
 
-/** Which cluster a thing belongs to, by what a path calls it. An earlier cluster of a name is no owner. */
+/**
+ * Finds the cluster that owns a resource, given its name or ID in the path. A deleted cluster with the same
+ * name doesn't count as the owner.
+ */
 const NAMED: { readonly [S in Exclude<Subject, 'caller' | 'site'>]: Find } = {
   cluster: (_context, cluster) => ({ cluster }),
   host: ofHost,
@@ -29,7 +32,7 @@ const NAMED: { readonly [S in Exclude<Subject, 'caller' | 'site'>]: Find } = {
   request: ({ db }, id) => readOwner(db, 'request', id),
   token: ofToken,
   access: ofToken,
-  // no path names one
+  // These resources are never named in a path.
   snapshot: never,
   firing: never,
   certificate: never,
@@ -37,7 +40,7 @@ const NAMED: { readonly [S in Exclude<Subject, 'caller' | 'site'>]: Find } = {
   event: never,
 }
 
-/** What the items of lists have, as far as it tells their cluster. */
+/** The fields of a list item that identify its cluster. */
 type Item = {
   readonly earlierCluster?: boolean
   readonly cluster?: string | null
@@ -62,7 +65,9 @@ const placeIn = ({ params }: FastifyRequest): string | undefined => {
 
 const subjectOf = ({ routeOptions }: FastifyRequest): Subject => routeOptions.config.route?.about ?? 'site'
 
-/** The cluster that a request is about; null: none, or what it names isn't there. */
+/**
+ * Returns the cluster that a request targets, or null if it targets none or the named resource doesn't exist.
+ */
 export const clusterAsked = async (context: Context, request: FastifyRequest): Promise<string | null> => {
   const [about, place] = [subjectOf(request), placeIn(request)]
   if (about === 'caller' || about === 'site' || place === undefined) return request.principal.cluster
@@ -72,8 +77,8 @@ export const clusterAsked = async (context: Context, request: FastifyRequest): P
 }
 
 /**
- * Refuses a request about anything but the one cluster that its token is for. What is elsewhere and what is
- * nowhere get the same answer.
+ * Rejects a cluster-scoped token's request for anything outside its cluster. Resources of other clusters get
+ * the same response as nonexistent ones.
  */
 export const refuseOutside = async (context: Context, request: FastifyRequest): Promise<void> => {
   const { cluster } = request.principal
@@ -88,8 +93,8 @@ export const refuseOutside = async (context: Context, request: FastifyRequest): 
 }
 
 /**
- * Refuses a restore onto a host from outside the cluster with a token for one cluster. The answer doesn't
- * depend on the host, so it reveals none.
+ * Rejects `restore --onto` for a cluster-scoped token, because it adds a host to the cluster. The error
+ * doesn't depend on the host, so it reveals no host names.
  */
 export const refuseOnto = ({ cluster }: FastifyRequest['principal'], onto: string | undefined): void => {
   if (cluster !== null && onto !== undefined)
@@ -99,7 +104,7 @@ export const refuseOnto = ({ cluster }: FastifyRequest['principal'], onto: strin
     )
 }
 
-/** The answer of a route, without what belongs to other clusters than the one that the token is for. */
+/** Removes the items of other clusters from a list response if the token is cluster-scoped. */
 export const withinCluster = async (
   context: Context,
   request: FastifyRequest,
@@ -115,7 +120,10 @@ export const withinCluster = async (
   return items.filter((_, at) => owners[at]?.cluster === cluster)
 }
 
-/** Whether whoever asks may know of an event: of a cluster, or of a host that is in it now. */
+/**
+ * Returns true if the caller may see an event. A cluster-scoped token sees the events of its cluster and of
+ * that cluster's current hosts.
+ */
 export const maySee = (context: Context, { principal }: FastifyRequest, event: Event): boolean => {
   if (principal.cluster === null) return true
   const host = event.host === null ? null : hostByName(context.world, event.host)
@@ -123,7 +131,10 @@ export const maySee = (context: Context, { principal }: FastifyRequest, event: E
   return owner === principal.cluster
 }
 
-/** The event after which a stream resumes: a token for one cluster gets none of its predecessors' events. */
+/**
+ * Returns the sequence number after which an event stream resumes. A cluster-scoped token gets no events of
+ * deleted clusters with the same name.
+ */
 export const resumeAfter = async (
   { db }: Context,
   { principal }: FastifyRequest,

@@ -1,6 +1,6 @@
 import { BlockList, isIPv6 } from 'node:net'
 
-/** Whether an address (also an IPv4 one written as ::ffff:…) lies in a CIDR. */
+/** Returns true if an address is in a CIDR. IPv4-mapped addresses (::ffff:…) count as IPv4. */
 export const addressIn = (address: string, cidr: string): boolean => {
   const plain = address.startsWith('::ffff:') && address.includes('.') ? address.slice(7) : address
   const [network = '', prefix = ''] = cidr.split('/')

@@ -25,7 +25,7 @@ afterEach(() => world.coordinator.remove())
 const makeLine = (body: Partial<JoinTokenBody> = {}): Promise<TestAnswer> =>
   call(world.coordinator, 'POST /api/v1/tokens', { token: world.operator, body })
 
-/** The id of the token in an install line. */
+/** Creates a join command and returns the ID of its token. */
 const join = async (body: Partial<JoinTokenBody> = {}): Promise<string> => {
   const made = await makeLine(body)
   expect(made).toMatchObject({ status: 201 })

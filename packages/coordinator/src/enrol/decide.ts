@@ -20,18 +20,24 @@ const refused = (
   retryAfterMs = 60_000,
 ): Decision => ({ ok: false, code, retryAfterMs })
 
-/** Who may come in: spends join tokens, recognises hosts, takes back hosts that an older backup has forgotten. */
+/**
+ * Decides which hosts may connect. Consumes join tokens, recognises known hosts, and readmits hosts that are
+ * missing from a restored database backup.
+ */
 export const createDecide = (context: Context): Decide => ({
   tokenKey: async (id) => (await readJoinToken(context.db, id))?.publicKey ?? null,
   enrol: (greeting) => context.turn(async () => removed(context, greeting) ?? enrol(context, greeting)),
   resume: (greeting) => context.turn(async () => removed(context, greeting) ?? resume(context, greeting)),
 })
 
-/** A host that was removed stays out, also where an older copy of the database has forgotten that. */
+/** Refuses a removed host, even if an older database backup has no record of its removal. */
 const removed = ({ removals }: Context, { nodePub }: Greeting): Decision | null =>
   removals.has(hostIdOf(nodePub)) ? refused('revoked', 3_600_000) : null
 
-/** A host whose key is known needs no token, and spends none: its answer, or its record, was lost. */
+/**
+ * Enrols a host. A host whose key is already known needs and consumes no token, because it only lost the
+ * response or its enrolment record.
+ */
 const enrol = async (context: Context, greeting: EnrolGreeting): Promise<Decision> => {
   const now = context.now()
   const known = await readHostByKey(context.db, greeting.nodePub)
@@ -54,7 +60,7 @@ const enrol = async (context: Context, greeting: EnrolGreeting): Promise<Decisio
   return admitted(host)
 }
 
-/** False where the token has no use left, and nothing was changed. */
+/** Returns false, without changing anything, if the token has no uses left. */
 const letIn = async (context: Context, changes: Changes): Promise<boolean> => {
   try {
     await commit(context, changes)
@@ -65,7 +71,7 @@ const letIn = async (context: Context, changes: Changes): Promise<boolean> => {
   }
 }
 
-/** The reinstalled host whose place a token gives away; one that is connected or works in a cluster keeps it. */
+/** Returns the reinstalled host that a token replaces, or null if that host is connected or in a cluster. */
 const replacedBy = ({ world }: Context, token: JoinTokenRow): HostRow | null => {
   const host = token.replaces === null ? null : hostByName(world, token.replaces)
   return host === null || world.live.get(host.id)?.online === true || clusterOf(world, host.id) !== null
@@ -150,8 +156,8 @@ const live = (context: Context, known: HostRow): Partial<HostRow> => {
 }
 
 /**
- * Fewer boots or fewer orders than it told before: it stays found until a person has seen it, since the next
- * session tells the same numbers again.
+ * Reports a host as rolled back if its boot or order count has decreased. The finding is stored until the
+ * operator acknowledges it, because the next session would report the same counts and look normal.
  */
 const rolledBack = (known: HostRow, hello: HelloBody): Said[] => {
   const isOlder = hello.bootCount < known.bootCount || hello.journalHead.count < known.journalCount
@@ -161,8 +167,8 @@ const rolledBack = (known: HostRow, hello: HelloBody): Said[] => {
 }
 
 /**
- * Our own signature says that this key is a host: a coordinator set back to an older backup takes it in
- * again, as far as the record says that it was free to work.
+ * Readmits a host that is missing from a restored database, on the strength of an enrolment record that this
+ * coordinator signed. The host is active only if the record says that it was unrestricted.
  */
 const takeBack = async (context: Context, greeting: ResumeGreeting): Promise<Decision> => {
   const others = [...context.world.hosts.values()]

@@ -3,14 +3,15 @@ import type { Context } from '../context.ts'
 import type { HostRow } from '../store/hosts.ts'
 import { readSetting } from '../store/settings.ts'
 
-/** The setting that holds the highest epoch that a host has named above this coordinator's own. */
+/** The setting that stores the highest epoch reported by a host, if above this coordinator's own. */
 export const EPOCH_SEEN = 'epoch-seen'
-/** A host that lies could name any number: what is further away than this is not believed. */
+/** A malicious host could report any epoch, so a lead larger than this is ignored. */
 const FARTHEST = 1_000_000
 
 /**
- * Remembers the epoch that an active host has seen where it is above ours: this database is an older copy, or
- * a second coordinator runs. Nothing is raised here, so that two never race.
+ * Records that an active host has seen a higher epoch than ours, which means that this database is an older
+ * backup or a second coordinator is running. Our epoch isn't raised here, so that two coordinators never
+ * race.
  */
 export const noteEpoch = async (context: Context, host: HostRow, seen: number): Promise<void> => {
   const { epoch, log } = context

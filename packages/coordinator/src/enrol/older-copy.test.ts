@@ -29,7 +29,7 @@ const makeToken = async (body: Partial<JoinTokenBody> = {}): Promise<string> => 
 }
 const enrol = async (host: TestHost, body: Partial<JoinTokenBody> = {}): Promise<Decision> =>
   held.coordinator.decide.enrol({ ...greetingOf(host), tokenId: await makeToken(body) })
-/** Comes with the record that its last decision put into ACCEPT. */
+/** Reconnects a host with the enrolment record from its last ACCEPT message. */
 const comeBack = (host: TestHost, last: Decision): Promise<Decision> => {
   if (!last.ok) throw new Error('was never let in')
   const { nodeId, serial, enrolledAt: at } = last

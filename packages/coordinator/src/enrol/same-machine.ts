@@ -2,7 +2,9 @@ import { type Said, say } from '@drover/protocol'
 import type { HelloBody } from '@drover/protocol/wire'
 import type { HostRow } from '../store/hosts.ts'
 
-/** The host name as a free name: lower case, without its domain, with a number where another host has it. */
+/**
+ * Derives an unused host name from a hostname: lower case, without the domain, and numbered if already taken.
+ */
 export const freeName = (others: readonly HostRow[], hostname: string): string => {
   const base =
     (hostname.toLowerCase().split('.')[0] ?? '')
@@ -17,9 +19,9 @@ export const freeName = (others: readonly HostRow[], hostname: string): string =
 }
 
 /**
- * What a newcomer shares with known hosts, never merged by itself. Same machine-id but another product uuid
- * or MACs: a cloned template. All of them the same under a new key: a reinstalled machine; boards without a
- * product uuid have none twice.
+ * Reports known hosts that look like the same machine as a new host, without merging them. The same
+ * machine-id with a different product UUID or MACs means a cloned template. If all three match (a missing
+ * product UUID matches another missing one), the machine was reinstalled.
  */
 export const machineFindings = (others: readonly HostRow[], hello: HelloBody): Said[] => {
   const host = hello.hostname

@@ -1,9 +1,12 @@
 import { WIRE_LIMITS } from '@drover/protocol/wire'
 
-/** Collects ids of messages that are safely stored and hands them on together, at the end of the turn. */
+/**
+ * Collects the IDs of durably stored messages and acknowledges them in batches at the end of the event loop
+ * iteration.
+ */
 export type Acknowledger = { add: (id: string) => void }
 
-/** An acknowledger; `flush` gets 1 to 256 ids. */
+/** Creates an acknowledger. `flush` receives 1 to 256 IDs per call. */
 export const createAcknowledger = (flush: (ids: string[]) => void): Acknowledger => {
   let held: string[] = []
   const flushAll = (): void => {

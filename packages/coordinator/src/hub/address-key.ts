@@ -1,8 +1,8 @@
 import { isIPv4, isIPv6 } from 'node:net'
 
 /**
- * What an address counts as where limits are kept per address: IPv4 as it is, IPv6 by its /64, the rest as
- * one.
+ * Returns the key for per-address limits: an IPv4 address itself, the /64 of an IPv6 address, and one shared
+ * key for anything else.
  */
 export const addressKey = (address: string | undefined): string => {
   const bare = (address ?? '').replace(/%.*$/, '').toLowerCase()
@@ -12,7 +12,7 @@ export const addressKey = (address: string | undefined): string => {
   return isIPv6(bare) ? `${firstGroups(bare).join(':')}::/64` : 'unknown'
 }
 
-/** The first four groups of an IPv6 address, with `::` written out. */
+/** Returns the first four groups of an IPv6 address, expanding `::`. */
 const firstGroups = (address: string): string[] => {
   const [left = '', right] = address.split('::')
   const head = left === '' ? [] : left.split(':')

@@ -1,23 +1,28 @@
 import { createTokenBucket, type TokenBucket } from '@drover/protocol/wire'
 import type { HubPolicy } from './policy.ts'
 
-/** Counts of what has not proved itself yet, per address and in all. */
+/** Limits unauthenticated sockets and signature checks, per address and in total. */
 export type Admission = {
   /**
-   * A place for one unauthenticated socket, or null where there is none; `leave` may be called more than
-   * once.
+   * Reserves a slot for an unauthenticated socket, or returns null if none is free. `leave` releases it and
+   * may be called more than once.
    */
   enter: (address: string) => { leave: () => void } | null
-  /** Whether one more signature check is within the budgets of the address and of all. */
+  /** Charges one signature check. Returns false if the per-address or total budget is exceeded. */
   spendSignature: (address: string, now: number) => boolean
-  /** Notes that an address has an open session (+1) or one fewer (-1). */
+  /** Records that an address opened (+1) or closed (-1) a session. */
   noteSession: (address: string, change: 1 | -1) => void
 }
 
-/** Most addresses whose budgets are remembered; full budgets are forgotten first, then all others. */
+/**
+ * The maximum number of addresses whose budgets are tracked. Full budgets are evicted first, then all others.
+ */
 const MAX_ADDRESSES = 10_000
 
-/** Admission by a policy; half of all places are kept for addresses with enrolled hosts. */
+/**
+ * Creates the admission control for a policy. Half of all slots are reserved for addresses with enrolled
+ * hosts.
+ */
 export const createAdmission = (policy: HubPolicy): Admission => {
   const waiting = new Map<string, number>()
   const sessions = new Map<string, number>()

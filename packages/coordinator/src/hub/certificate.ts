@@ -8,23 +8,26 @@ import {
 } from 'node:crypto'
 import { isIP } from 'node:net'
 
-/** What a certificate is for; `keyPem` is the key to keep (a new one is made without it), `now` is in ms since 1970. */
+/**
+ * The names to certify. `keyPem` reuses an existing key, otherwise a new one is generated. `now` is Unix time
+ * in ms.
+ */
 export type CertificateRequest = { names: readonly string[]; keyPem?: string; now?: number }
 
-/** A certificate with its key (PKCS#8) in PEM, and the pin that install lines carry. */
+/** A PEM certificate, its PKCS#8 key, and the pin that join commands contain. */
 export type Certificate = { keyPem: string; certificatePem: string; pin: string }
 
 const DAY_MS = 86_400_000
 const YEARS = 10
 
 /**
- * A self-signed certificate over ECDSA P-256 for host names and addresses, valid from yesterday for ten
- * years. With the same key the pin stays the same, so renewing it disturbs no agent.
+ * Creates a self-signed ECDSA P-256 certificate for host names and addresses, valid from yesterday for ten
+ * years. Renewing it with the same key keeps the pin, so agents are unaffected.
  */
 export const makeCertificate = async (request: CertificateRequest): Promise<Certificate> => {
   const now = request.now ?? Date.now()
   const keyPem = request.keyPem ?? newKeyPem()
-  // The library wants the reflection polyfill to be there before it is loaded.
+  // The x509 library needs the reflection polyfill to be loaded first.
   await import('reflect-metadata')
   const x509 = await import('@peculiar/x509')
   const made = await x509.X509CertificateGenerator.createSelfSigned(
@@ -53,7 +56,7 @@ export const makeCertificate = async (request: CertificateRequest): Promise<Cert
   return { keyPem, certificatePem, pin: pinOf(certificatePem) }
 }
 
-/** The pin of a certificate in curl's form: `sha256//` and the base64 SHA-256 of its public key info. */
+/** Returns a certificate's pin in curl's format: `sha256//` and the base64 SHA-256 of its public key info. */
 export const pinOf = (certificatePem: string): string => {
   const info = new X509Certificate(certificatePem).publicKey.export({ type: 'spki', format: 'der' })
   return `sha256//${createHash('sha256').update(info).digest('base64')}`
@@ -64,7 +67,7 @@ const newKeyPem = (): string =>
     .privateKey.export({ type: 'pkcs8', format: 'pem' })
     .toString()
 
-/** Sixteen random bytes in hex whose first bit is clear, so that the number is positive. */
+/** Returns 16 random bytes in hex, with the top bit cleared so that the number is positive. */
 const serialNumber = (): string => {
   const bytes = webcrypto.getRandomValues(new Uint8Array(16))
   bytes[0] = ((bytes[0] ?? 0) & 0x7f) | 0x40

@@ -5,8 +5,8 @@ import { greet, type GreetingContext } from './greeting.ts'
 import { createSession, type OpenSession, type SessionContext } from './session.ts'
 
 /**
- * What one connection needs; `onProved` hears that it is no stranger's, `leave` gives back its place among
- * those.
+ * The dependencies of one connection. `onAuthenticated` is called once the host has proved its identity, and
+ * `leave` releases its unauthenticated slot.
  */
 export type ConnectionContext = {
   greeting: Omit<GreetingContext, 'onAdmitted'>
@@ -17,7 +17,7 @@ export type ConnectionContext = {
   leave: () => void
 }
 
-/** Carries one socket from CHALLENGE to its end: greeting, then at most one session. */
+/** Serves one socket from CHALLENGE until it closes: the handshake, then at most one session. */
 export const serveConnection = (socket: WebSocket, context: ConnectionContext): void => {
   let open: OpenSession | null = null
   let unconfirmed: NodeJS.Timeout | undefined
@@ -35,7 +35,8 @@ export const serveConnection = (socket: WebSocket, context: ConnectionContext): 
     }, context.session.policy.times.firstFrame)
   }
   const greeting = greet(socket, { ...context.greeting, onAdmitted })
-  // The WebSocket layer answers its own protocol errors with 1002 and 1009; the close event follows.
+  // The WebSocket library handles its own protocol errors by closing with 1002 or 1009, so the close event
+  // follows.
   socket.on('error', () => undefined)
   socket.on('message', (data, isBinary) => {
     if (socket.readyState !== socket.OPEN) return

@@ -9,7 +9,7 @@ import {
 import type { WebSocket } from 'ws'
 import type { TurnedAway } from './types.ts'
 
-/** What greeting one socket needs; `onAdmitted` takes the socket over. Times in milliseconds. */
+/** The dependencies of one socket's handshake. `onAdmitted` takes over the socket. Times are in ms. */
 export type GreetingContext = {
   handshake: Omit<ServerHandshakeOptions, 'nonceC'>
   helloMs: number
@@ -18,8 +18,8 @@ export type GreetingContext = {
 }
 
 /**
- * Says CHALLENGE and takes exactly one HELLO; the returned function is what the socket's messages go to until
- * then.
+ * Sends CHALLENGE and accepts exactly one HELLO. Pass the socket's messages to `receive` until the host is
+ * admitted.
  */
 export const greet = (
   socket: WebSocket,

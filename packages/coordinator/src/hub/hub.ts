@@ -14,20 +14,20 @@ import { unmapped } from '../unmapped.ts'
 import type { HubHandler, HubMessages, HubOptions, HubSession } from './types.ts'
 import { upgradeFault, upgradeRefusal, type UpgradeRefusal } from './upgrade.ts'
 
-/** All sessions with hosts: one per host, opened only by hosts that proved who they are. */
+/** Manages the WebSocket sessions with hosts: at most one per host, and only for authenticated hosts. */
 export type Hub = {
-  /** Listens to the upgrade requests of an HTTPS server. */
+  /** Handles the upgrade requests of an HTTPS server. */
   attach: (server: Server) => void
   handleUpgrade: (request: IncomingMessage, socket: Duplex, head: Buffer) => void
   sessions: () => HubSession[]
   session: (nodeId: string) => HubSession | undefined
-  /** Ends the session of a host; false where there is none. */
+  /** Closes a host's session. Returns false if it has none. */
   close: (nodeId: string, code: CloseCode) => boolean
-  /** Ends all connections with 1001 and takes no more. */
+  /** Closes all connections with 1001 and accepts no new ones. */
   stop: () => void
 }
 
-/** A hub; `attach` it to a server whose TLS is 1.3 only and whose limits are `HTTP_SERVER_LIMITS`. */
+/** Creates a hub. Attach it to a server that accepts only TLS 1.3 and uses `HTTP_SERVER_LIMITS`. */
 export const createHub = <M extends HubMessages>(options: HubOptions<M>): Hub => {
   const policy: HubPolicy = { ...HUB_POLICY, ...options.policy }
   const events = options.events ?? {}
@@ -119,7 +119,7 @@ const connectionContext = <M extends HubMessages>(
     budget: () => admission.spendSignature(addressKey(origin.address), monotonic()),
     decide: bounded(options.decide, inside),
   }
-  // Each handler gets bodies of its own message's schema only, so the table may be read without their types.
+  // The cast is safe, because each handler receives only bodies validated by its own message's schema.
   const handlers = options.handlers as Readonly<Record<string, HubHandler<never>>>
   return {
     greeting: { handshake, helloMs: policy.times.hello, onTurnedAway: (away) => events.onTurnedAway?.(away) },
@@ -138,7 +138,7 @@ const offeredLimits = (policy: HubPolicy) => ({
   inventoryEveryMs: Math.ceil(1000 / policy.perNode.inventory.perSecond),
 })
 
-/** Refuses with `busy`, before anything is spent, while there is no room for another session. */
+/** Refuses hosts with `busy`, before any token is consumed, while the session limit is reached. */
 const bounded = (decide: Decide, inside: Inside): Decide => {
   const busy: Decision = { ok: false, code: 'busy', retryAfterMs: 30_000 }
   const isFull = (): boolean => inside.roster.all().length >= inside.policy.maxSessions

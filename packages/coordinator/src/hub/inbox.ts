@@ -1,13 +1,13 @@
-/** Work of one session, done one after the other in order of arrival. */
+/** A queue that runs a session's message handlers one at a time, in order of arrival. */
 export type Inbox = { add: (work: () => Promise<void>) => void }
 
-/** When the queue is this long, reading from the socket stops; when it is short again, reading goes on. */
+/** Reading from the socket pauses when the queue reaches `PAUSE_AT` entries, and resumes at `RESUME_AT`. */
 const PAUSE_AT = 64
 const RESUME_AT = 16
 
 /**
- * An inbox; `flow` stops and restarts what fills it, `onFailure` hears of the first rejected work, after
- * which nothing runs.
+ * Creates an inbox. `flow` applies backpressure to the socket. `onFailure` is called for the first handler
+ * that rejects, after which nothing else runs.
  */
 export const createInbox = (
   flow: { pause: () => void; resume: () => void },

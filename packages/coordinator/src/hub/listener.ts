@@ -1,13 +1,13 @@
 import type { Rounds } from './rounds.ts'
 
-/** Frames of one session on their way to be verified and taken in, always in the order of their arrival. */
+/** Queues a session's incoming frames for verification and processing, always in order of arrival. */
 export type Listener = {
   add: (frame: Buffer) => void
-  /** Hears at once what still waits for a round. */
+  /** Immediately processes the frames that are waiting for the next batch. */
   hearAll: () => void
 }
 
-/** `hear` gets each frame with the time of its arrival on the clock `monotonic`, in ms. */
+/** `onFrame` receives each frame with its arrival time in ms on the `monotonic` clock. */
 type ListenerOptions = {
   rounds: Rounds
   monotonic: () => number
@@ -15,12 +15,14 @@ type ListenerOptions = {
   hear: (frame: Buffer, at: number) => void
 }
 
-/** So many frames do not wait for a round: a host that says so much is not quiet. */
+/**
+ * Once this many frames are queued, they are processed immediately, because the host evidently isn't idle.
+ */
 const WAITING = 8
 
 /**
- * A listener that hears each frame at once, but while the host is quiet in the next round of its hub: to wake
- * up, verify and answer for one frame alone costs more than twice what it costs among others.
+ * Creates a queue that processes frames immediately, or in the hub's next batch while the host is idle.
+ * Waking up to verify and acknowledge a single frame costs more than twice as much as doing so in a batch.
  */
 export const createListener = (from: ListenerOptions): Listener => {
   let waiting: { frame: Buffer; at: number }[] = []

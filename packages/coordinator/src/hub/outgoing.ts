@@ -3,13 +3,16 @@ import { CLOSE } from '@drover/protocol/wire'
 import { jsonBytes, type FrameChannel, type FrameContent } from '@drover/protocol/node'
 import { WebSocket } from 'ws'
 
-/** What a session writes: signed frames in sequence, bounded by the bytes that wait in its socket. */
+/** Writes a session's signed frames in sequence, with a limit on the bytes buffered in its socket. */
 export type Outgoing = {
   send: (t: string, body: unknown, options?: { id?: string; re?: string }) => Promise<void>
   acknowledge: (ids: string[]) => void
 }
 
-/** The writing half of a session; a peer that does not read is closed with 4429 at `queueBytes`. */
+/**
+ * Creates a session's frame writer. A peer that doesn't read is closed with 4429 once `queueBytes` are
+ * buffered.
+ */
 export const createOutgoing = (socket: WebSocket, channel: FrameChannel, queueBytes: number): Outgoing => {
   const write = async (content: FrameContent): Promise<void> => {
     if (socket.readyState !== WebSocket.OPEN) throw new Error('session is closed')
@@ -40,7 +43,8 @@ export const createOutgoing = (socket: WebSocket, channel: FrameChannel, queueBy
         header: { t: 'ack', id: randomUUID() },
         body: jsonBytes({ ids }),
       }
-      // An acknowledgement that cannot be written is repeated when the message comes again.
+      // A failed acknowledgement can be ignored, because the host resends the message and it is acknowledged
+      // then.
       write(frame).catch(() => undefined)
     },
   }

@@ -1,6 +1,9 @@
 import { BODY_LIMITS, SESSION_TIMES, type MessageClass, type Rate } from '@drover/protocol/wire'
 
-/** Numbers that keep one host, one address or one stranger from using up the coordinator. Times in ms. */
+/**
+ * Limits that stop a single host, address or unauthenticated peer from exhausting the coordinator. Times are
+ * in ms.
+ */
 export type HubPolicy = {
   times: {
     hello: number
@@ -17,15 +20,21 @@ export type HubPolicy = {
   perNode: { frames: Rate; logBytes: Rate; inventory: Rate }
   sendQueueBytes: number
   maxSessions: number
-  /** Class of each message type; a type that is not named is `control`. */
+  /** The class of each message type. Unlisted types are `control`. */
   classes: Readonly<Partial<Record<string, MessageClass>>>
-  /** Messages to a host that each ask for one inventory: it may come on top of the rate. */
+  /**
+   * Message types that request one inventory from a host. The reply doesn't count against the host's
+   * inventory rate limit.
+   */
   asksForInventory: ReadonlySet<string>
-  /** Whether an address is known to have enrolled hosts behind it; open sessions count in any case. */
+  /**
+   * Returns true if enrolled hosts are known to use the address. Addresses with an open session always count
+   * as known.
+   */
   isKnownAddress: (key: string) => boolean
 }
 
-/** The defaults; each may be set lower. */
+/** The default policy. Each limit may be lowered. */
 export const HUB_POLICY: HubPolicy = {
   times: {
     hello: SESSION_TIMES.hello,
@@ -34,7 +43,7 @@ export const HUB_POLICY: HubPolicy = {
     heartbeat: SESSION_TIMES.heartbeat,
     close: 5_000,
     check: 1_000,
-    // A host that was not spoken to for so long is heard in rounds.
+    // A host that hasn't been sent a message for this long is idle, and its frames are processed in batches.
     quiet: 60_000,
     round: 1_000,
   },
@@ -52,13 +61,13 @@ export const HUB_POLICY: HubPolicy = {
   isKnownAddress: () => false,
 }
 
-/** Largest body of a message type under a policy, in bytes. */
+/** Returns the maximum body size of a message type, in bytes. */
 export const bodyLimitOf = (policy: HubPolicy, type: string): number =>
   BODY_LIMITS[policy.classes[type] ?? 'control']
 
 /**
- * Settings of the HTTPS server that carries the hub: times in ms; slow or swollen headers end at Node's own
- * parser.
+ * Settings for the HTTPS server that hosts the hub, with times in ms. Node's own parser rejects slow or
+ * oversized headers.
  */
 export const HTTP_SERVER_LIMITS = {
   headersTimeout: 5_000,
@@ -68,5 +77,8 @@ export const HTTP_SERVER_LIMITS = {
   maxHeaderSize: 8_192,
 } as const
 
-/** An upgrade request has fewer headers than this; a parser that cuts the list here hides nothing. */
+/**
+ * Upgrade requests with this many headers or more are rejected, so a parser that truncates the list here
+ * can't hide any.
+ */
 export const MAX_HEADERS = 64

@@ -1,17 +1,19 @@
 import { createTokenBucket } from '@drover/protocol/wire'
 import type { HubPolicy } from './policy.ts'
 
-/** How fast one host may talk; times are milliseconds of a monotonic clock. */
+/** The rate limits of one host's session. Times are in ms on a monotonic clock. */
 export type NodeRates = {
   takeFrame: (now: number) => boolean
-  /** What to do with a message of a type and size: take it, drop it (logs), or close the session. */
+  /** Decides whether to accept a message, drop it (logs only), or close the session. */
   takeMessage: (t: string, bytes: number, now: number) => 'take' | 'drop' | 'close'
-  /** A message of that type goes to the host: what it asks for may come on top of the rate. */
+  /**
+   * Records a message sent to the host. If it requests an inventory, the reply doesn't count against the rate
+   * limit.
+   */
   noteSent: (t: string, now: number) => void
   droppedLogs: () => number
 }
 
-/** Fresh rates for one session. */
 export const createNodeRates = (policy: HubPolicy): NodeRates => {
   const frames = createTokenBucket(policy.perNode.frames)
   const logBytes = createTokenBucket(policy.perNode.logBytes)

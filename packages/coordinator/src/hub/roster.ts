@@ -4,17 +4,16 @@ import type { Admission } from './admission.ts'
 import type { OpenSession } from './session.ts'
 import type { HubEvents } from './types.ts'
 
-/** The open sessions: one per host. */
+/** Tracks the open sessions, one per host. */
 export type Roster = {
-  /** Adds a session that proved itself; an older one of the same host is closed with 4409. */
+  /** Adds an authenticated session. An older session of the same host is closed with 4409. */
   add: (open: OpenSession) => void
-  /** Takes a session off whose socket has closed; does nothing for one that was never added. */
+  /** Removes a session whose socket has closed. Does nothing if it was never added. */
   remove: (open: OpenSession, code: number) => void
   get: (nodeId: string) => OpenSession | undefined
   all: () => OpenSession[]
 }
 
-/** An empty roster. */
 export const createRoster = (events: HubEvents, admission: Admission): Roster => {
   const byNode = new Map<string, OpenSession>()
   const added = new Set<OpenSession>()

@@ -1,10 +1,15 @@
-/** Work of many sessions that is done together. */
+/** Runs work from many sessions together in batches. */
 export type Rounds = { add: (work: () => void) => void }
 
-/** After so many ms of a round others are served for so many: a request waits for a short part of it at most. */
+/**
+ * A batch yields for `PAUSE_MS` after running for `MAX_BUSY_MS`, so that it delays a request only briefly.
+ */
 const [BUSY, PAUSE] = [5, 20]
 
-/** Rounds that begin `everyMs` after the first work for them came; without work no timer runs. */
+/**
+ * Creates a batcher. A batch starts `everyMs` after its first work item is added, and no timer runs while
+ * there is no work.
+ */
 export const createRounds = (everyMs: number): Rounds => {
   let waiting: (() => void)[] = []
   const run = (): void => {

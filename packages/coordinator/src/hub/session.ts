@@ -17,8 +17,8 @@ import type { Rounds } from './rounds.ts'
 import type { HubEvents, HubHandler, HubMessages, HubSession } from './types.ts'
 
 /**
- * What a session needs of its hub; `onFirstFrame` is called once, when the host has proved that it got
- * ACCEPT.
+ * The dependencies of a session. `onFirstFrame` is called once, when the host's first valid frame proves that
+ * it received ACCEPT.
  */
 export type SessionContext = {
   key: SigningKey
@@ -31,14 +31,14 @@ export type SessionContext = {
   onFirstFrame: (session: OpenSession) => void
 }
 
-/** A session and what its hub does with its socket. */
+/** A session, plus the callbacks through which the hub passes it socket events. */
 export type OpenSession = {
   readonly session: HubSession
   readonly receive: (data: Buffer) => void
-  /** Hears what was received and still waits for a round; its socket is gone. */
+  /** Processes the frames still waiting for a batch, after the socket has closed. */
   readonly finish: () => void
   readonly ping: () => void
-  /** Closes a session that has been silent for too long. */
+  /** Closes the session if nothing has been received for too long. */
   readonly checkAlive: (now: number) => void
 }
 
@@ -51,7 +51,7 @@ type Running = {
   acks: ReturnType<typeof createAcknowledger>
 }
 
-/** The session of a host that was admitted on this socket; it counts as open from its first frame on. */
+/** Creates the session of a host admitted on this socket. It counts as open from its first frame. */
 export const createSession = (
   socket: WebSocket,
   from: { admitted: Admitted; address: string },
@@ -118,7 +118,9 @@ export const createSession = (
   return open
 }
 
-/** Takes in one verified frame, which arrived `at`; the code to close with, or null. */
+/**
+ * Handles one verified frame that arrived at time `at`. Returns the code to close the session with, or null.
+ */
 const take = (running: Running, frame: FrameContent, at: number): CloseCode | 1000 | null => {
   if (!running.rates.takeFrame(running.context.monotonic())) return CLOSE.rate
   if (frame.kind === 'data') return takeData(running, frame, at)

@@ -1,12 +1,12 @@
 import type { Duplex } from 'node:stream'
 import { HELLO_OFFSETS, SIGNATURE_LENGTH, WIRE_LIMITS } from '@drover/protocol/wire'
 
-/** Bytes that HELLO and its framing can take at most, with room for a close frame. */
+/** The maximum size of HELLO and its framing, with room for a close frame. */
 const MOST = HELLO_OFFSETS.body + WIRE_LIMITS.helloBody + 2 * SIGNATURE_LENGTH + 1_024
 
 /**
- * Counts what a stranger sends, whole messages or not, so that a thousand of them cannot fill the memory with
- * messages that never end. `lift` ends the counting once the host has proved who it is.
+ * Limits the bytes that an unauthenticated peer may send, including incomplete messages, so that many such
+ * peers can't exhaust memory. Call `lift` once the host is authenticated.
  */
 export const boundStranger = (socket: Duplex, onTooMuch: () => void): { lift: () => void } => {
   let received = 0

@@ -3,47 +3,50 @@ import type { Decide, ServerIdentity, SessionOffer } from '@drover/protocol/node
 import type * as z from 'zod'
 import type { HubPolicy } from './policy.ts'
 
-/** Message type to the schema of its body. */
+/** Maps each message type to the schema of its body. */
 export type HubMessages = Readonly<Record<string, z.ZodType>>
 
-/** An open session with one host. The host's id comes from here, never from a message's body. */
+/** An open session with one host. Always take the host's ID from here, never from a message body. */
 export type HubSession = {
   readonly nodeId: string
   readonly state: NodeState
   readonly address: string
-  /** Raw X25519 key that secrets for the host are sealed to. */
+  /** The raw X25519 key that secrets for the host are encrypted to. */
   readonly sealPub: Uint8Array
-  /** What the host said of itself when it connected. */
+  /** The HELLO body that the host sent when it connected. */
   readonly hello: HelloBody
-  /** Bodies of logs dropped because they came too fast. */
+  /** The number of log messages dropped by the rate limit. */
   readonly droppedLogs: () => number
-  /** For how long, in ms, nothing has been heard of the host: a dead one is only given up after a while. */
+  /** The time since the host's last frame. A dead host's session stays open until it times out. */
   readonly silentMs: () => number
-  /** Sends a message and resolves when it was written; rejects where the session is over. */
+  /** Sends a message and resolves once it is written. Rejects if the session is closed. */
   readonly send: (t: string, body: unknown, options?: { id?: string; re?: string }) => Promise<void>
-  /** Ends the session with a close code. */
+  /** Closes the session with the given code. */
   readonly close: (code: CloseCode | 1000 | 1001) => void
 }
 
-/** What is known of a message besides its body: its id, and how long ago, in ms, its frame came in. */
+/** A message's metadata: its ID, and the time since its frame arrived. */
 export type Arrival = { readonly id: string; readonly waitedMs: number }
 
-/** Does what a message asks and resolves when that is durable: only then is the message's id acknowledged. */
+/** Handles a message and resolves once its effect is durable. Only then is the message acknowledged. */
 export type HubHandler<Body> = (session: HubSession, body: Body, arrival: Arrival) => Promise<void>
 
 /** One handler for each message type. */
 export type HubHandlers<M extends HubMessages> = { readonly [T in keyof M]: HubHandler<z.infer<M[T]>> }
 
 /**
- * Two live connections with one key: a cloned host, or one that came back before its old connection was
- * missed.
+ * Two live connections with the same key: a cloned host, or one that reconnected before its old connection
+ * timed out.
  */
 export type Duplicate = { older: HubSession; newer: HubSession }
 
-/** A connection that was turned away or closed before a session was open; `code` where the answer was signed. */
+/**
+ * A connection that was rejected or closed before a session opened. `code` is set if a signed refusal was
+ * sent.
+ */
 export type TurnedAway = { address: string; close: number; reason: string; code: RefuseCode | null }
 
-/** What the hub tells its owner; none of these may throw. */
+/** Callbacks for hub events. None of them may throw. */
 export type HubEvents = {
   onOpen?: (session: HubSession) => void
   onClose?: (session: HubSession, code: number) => void
@@ -53,7 +56,7 @@ export type HubEvents = {
   onHandlerError?: (session: HubSession, t: string, error: unknown) => void
 }
 
-/** What a hub is made of; `monotonic` is a clock in milliseconds that never jumps. */
+/** Options for `createHub`. `monotonic` is a clock in ms that never jumps. */
 export type HubOptions<M extends HubMessages> = {
   identity: ServerIdentity & { bootId: string }
   monotonic: () => number

@@ -2,12 +2,12 @@ import type { IncomingMessage } from 'node:http'
 import { AGENT_PATH, SUBPROTOCOL } from '@drover/protocol/wire'
 import { MAX_HEADERS } from './policy.ts'
 
-/** HTTP status that refuses an upgrade. */
+/** The HTTP statuses with which a WebSocket upgrade can be refused. */
 export type UpgradeRefusal = 400 | 403 | 405 | 426 | 429 | 431 | 503
 
 /**
- * What is wrong with a request to become an agent's WebSocket, or null; browsers, which send Origin, never
- * may.
+ * Validates an agent's WebSocket upgrade request. Returns the status to refuse it with, or null. Browsers,
+ * which send Origin, are always refused.
  */
 export const upgradeFault = (request: IncomingMessage, head: Uint8Array): UpgradeRefusal | null => {
   const { headers } = request
@@ -30,7 +30,7 @@ const REASONS: Readonly<Record<UpgradeRefusal, string>> = {
   503: 'Service Unavailable',
 }
 
-/** The whole answer to a refused upgrade; it echoes nothing. */
+/** Builds the raw HTTP response for a refused upgrade. It echoes nothing from the request. */
 export const upgradeRefusal = (status: UpgradeRefusal): string => {
   const extra = status === 426 ? 'Sec-WebSocket-Version: 13\r\nUpgrade: websocket\r\n' : ''
   return `HTTP/1.1 ${String(status)} ${REASONS[status]}\r\n${extra}Connection: close\r\nContent-Length: 0\r\n\r\n`

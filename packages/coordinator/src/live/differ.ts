@@ -15,7 +15,7 @@ const between = <T extends Named>(before: readonly T[], after: readonly T[]) => 
   return { changed, gone: [...left.keys()] }
 }
 
-/** What differs between two looks; null: nothing. */
+/** Returns the changed and removed entries between two overview refreshes, or null if nothing changed. */
 export const differ = (
   before: Looked,
   after: Looked,
@@ -30,7 +30,7 @@ export const differ = (
   }
 }
 
-/** The clusters that lose a host by a change. */
+/** Returns the clusters that lose a host in a change. */
 export const leftIn = (
   before: Looked,
   { hosts = [], gone }: Pick<LiveChange, 'hosts' | 'gone'>,
@@ -46,7 +46,7 @@ export const leftIn = (
   )
 }
 
-/** A picture as a token for one cluster may see it. */
+/** Filters the overview to what a cluster-scoped token may see. */
 export const liveWithin = (live: Live, cluster: string): Live => ({
   ...live,
   clusters: live.clusters.filter(({ name }) => name === cluster),

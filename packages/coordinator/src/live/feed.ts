@@ -6,27 +6,27 @@ import { differ, leftIn } from './differ.ts'
 import { keepLooking } from './keep-looking.ts'
 import { createLook, type Looked } from './look.ts'
 
-/** Gets each change, with the picture that it leads to. */
+/** Receives each change, together with the resulting overview. */
 export type Follower = (change: LiveChange, live: Live) => void
 
-/** The live picture: it is only made while somebody asks for it, and once for all who do. */
+/** Provides the live overview. It is computed only on demand, and shared by all readers. */
 export type Feed = {
-  /** As it is now; the same object for as long as nothing changes, but for a second at most. */
+  /** Returns the current overview. While nothing changes, the same object is returned for up to a second. */
   readonly picture: () => Promise<Live>
   /**
-   * The changes since a picture; null where they are no longer known, or where a host has left the cluster
-   * `within` meanwhile: whose a host was can't be told from a change.
+   * Returns the changes after a sequence number. Returns null if they are no longer retained, or if a host
+   * has since left the cluster `within`, because a change doesn't say which cluster a host was in.
    */
   readonly since: (seq: number, within: string | null) => readonly LiveChange[] | null
-  /** Calls back until the returned function is called. */
+  /** Subscribes to changes. Call the returned function to unsubscribe. */
   readonly follow: (follower: Follower) => () => void
 }
 
-/** For so many ms a picture in which nothing changes keeps its time. */
+/** An unchanged overview keeps its timestamp for this long. */
 const SAME_MS = 1_000
-/** So many changes are kept for readers whose connection was cut. */
+/** This many changes are retained for clients that reconnect. */
 const KEPT = 64
-/** Each start of the coordinator has numbers of its own. */
+/** Each epoch has its own range of sequence numbers, so they don't repeat after a restart. */
 const OF_AN_EPOCH = 1e9
 
 const createPicture = (
@@ -56,7 +56,7 @@ const createPicture = (
   return { renew, seq: () => live.seq }
 }
 
-/** The feed of a coordinator. */
+/** Returns a coordinator's overview feed, creating it on first use. */
 export const feedOf = onceFor((context: Context): Feed => {
   const followers = new Set<Follower>()
   const changes: { readonly change: LiveChange; readonly left: ReadonlySet<string> }[] = []

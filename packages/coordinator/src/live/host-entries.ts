@@ -4,7 +4,7 @@ import type { HostRow } from '../store/hosts.ts'
 import type { World } from '../world/world.ts'
 import { liveHost, type Part } from './live-host.ts'
 
-/** An entry, and what it was made of. */
+/** A host's overview entry, and the inputs it was built from. */
 type Made = {
   readonly row: HostRow
   readonly live: unknown
@@ -12,17 +12,17 @@ type Made = {
   readonly entry: LiveHost
 }
 
-/** Gives the entries of all hosts, having looked again at all of them, or `only` at some. */
+/** Returns the overview entries of all hosts, after refreshing all of them or `only` the given ones. */
 type HostEntries = (parts: ReadonlyMap<HostId, Part>, only?: Iterable<HostId>) => readonly LiveHost[]
 
 /**
- * A thousand hosts report some thirty times a second, and hardly ever something new: an entry, and the list,
- * stay the same objects while they say the same.
+ * Caches the hosts' overview entries. A thousand hosts send about thirty reports per second, rarely with
+ * changes, so entries and the list keep their identity while their content is unchanged.
  */
 export const createHostEntries = (world: World): HostEntries => {
   const made = new Map<HostId, Made>()
   let entries: readonly LiveHost[] = []
-  /** True where the entry of a host is another one now, or gone. */
+  /** Refreshes one host's entry. Returns true if it changed or was removed. */
   const renew = (id: HostId, given: Part | undefined): boolean => {
     const [row, live, known] = [world.hosts.get(id), world.live.get(id), made.get(id)]
     if (row === undefined) return made.delete(id)

@@ -2,18 +2,21 @@ import { setTimeout as wait } from 'node:timers/promises'
 import type { HostId } from '@drover/protocol'
 import type { Context } from '../context.ts'
 
-/** Looks at everything, or `only` at some hosts; gives the number of the picture. */
+/** Refreshes everything, or `only` the given hosts. Returns the overview's sequence number. */
 type Look = (only?: ReadonlySet<HostId>) => Promise<{ readonly seq: number }>
 
-/** In ms: no look for so long after a whole one, and after one that found a change. */
+/** The pause after a full refresh, and after a refresh that found a change. */
 const REST = { whole: 25, change: 250 } as const
-/** Whole looks that no event asks for take this share of the time, but are so many ms apart. */
+/** Periodic full refreshes take this share of the time, within a minimum and maximum interval in ms. */
 const WHOLE = { share: 0.01, least: 1_000, most: 5_000 } as const
 
 const pauseAfter = (tookMs: number): number =>
   Math.min(WHOLE.most, Math.max(WHOLE.least, tookMs / WHOLE.share))
 
-/** Looks at a host when its record changes, and at everything after an event or a pause; returns how to stop. */
+/**
+ * Refreshes a host's overview entry when its record changes, and everything after an event or periodically.
+ * Returns a function that stops the loop.
+ */
 export const keepLooking = (
   { world, listen, log }: Pick<Context, 'world' | 'listen' | 'log'>,
   look: Look,
@@ -44,7 +47,8 @@ export const keepLooking = (
     }
     state.isBusy = false
   }
-  // Not within the commit that asks: its events, and who waits for it, come first.
+  // Defer the refresh, so that the commit that triggered it delivers its events and resolves its callers
+  // first.
   const wake = (): void => void setImmediate(() => void work())
   const askWhole = (): void => {
     due.isWhole = true

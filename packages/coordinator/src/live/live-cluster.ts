@@ -32,7 +32,10 @@ const liveRun = (run: RunRow | undefined): LiveCluster['run'] => {
   }
 }
 
-/** A step for a request, such as a snapshot, is no difference. A plan that a finding stops tells nothing. */
+/**
+ * Returns the hosts that differ from the spec. Steps for one-off requests, such as snapshots, don't count.
+ * Returns null if there is no round or a fatal finding stopped it.
+ */
 const differing = ({ plans, hosts }: World, cluster: string): LiveCluster['differs'] => {
   const plan = plans.get(cluster)
   if (plan === undefined || plan.findings.some(({ level }) => level === 'fatal')) return null
@@ -40,7 +43,7 @@ const differing = ({ plans, hosts }: World, cluster: string): LiveCluster['diffe
   return [...new Set(steps.flatMap(({ host }) => hosts.get(host)?.name ?? []))]
 }
 
-/** A plan that is waiting, by its id; null for one that can't be approved. */
+/** Builds the overview entry of a plan that awaits approval. Returns null if the plan can't be approved. */
 export const livePlan = async (context: Context, forecast: string): Promise<LiveCluster['pending']> => {
   const row = await readForecast(context.db, forecast)
   if (row === null) return null
@@ -48,7 +51,7 @@ export const livePlan = async (context: Context, forecast: string): Promise<Live
   return isFatal ? null : { forecast, does, since: row.created_at }
 }
 
-/** A cluster in the live picture. */
+/** Builds a cluster's entry in the live overview. */
 export const liveCluster = async (
   context: Context,
   seen: Seen,

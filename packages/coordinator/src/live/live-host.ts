@@ -3,7 +3,7 @@ import { onceFor } from '../once-for.ts'
 import type { HostRow } from '../store/hosts.ts'
 import type { World } from '../world/world.ts'
 
-/** What only its cluster knows of a host. */
+/** The fields of a host's overview entry that come from its cluster. */
 export type Part = Pick<LiveHost, 'cluster' | 'role' | 'member' | 'leads' | 'others' | 'does'> & {
   readonly ip?: string
 }
@@ -45,7 +45,10 @@ const k3sOf = ({ facts }: HostRow): Pick<LiveHost, 'k3s' | 'fatal' | 'version'> 
   }
 }
 
-/** Each heartbeat measures it anew: what is below this many ms would be a change each time. */
+/**
+ * Every heartbeat remeasures the clock offset. Small offsets are ignored and the rest rounded, so that jitter
+ * doesn't cause a change each time.
+ */
 const CLOCK = { least: 500, step: 100 } as const
 
 const clockOf = (ms: number | null): number | null => {
@@ -53,7 +56,7 @@ const clockOf = (ms: number | null): number | null => {
   return Math.abs(ms) < CLOCK.least ? 0 : Math.round(ms / CLOCK.step) * CLOCK.step
 }
 
-/** A host in the live picture. It has no ages: it stays the same for as long as the host does. */
+/** Builds a host's entry in the live overview. It contains no ages, so it changes only when the host does. */
 export const liveHost = ({ live }: World, row: HostRow, part: Part = FREE): LiveHost => {
   const { online = false, clockOffsetMs = null } = live.get(row.id) ?? {}
   return {

@@ -8,7 +8,7 @@ import type { Part } from './live-host.ts'
 
 type Member = Cluster['members'][number]
 
-/** A cluster as it is stored and as it is shown, at a moment. */
+/** A cluster's stored row and its API view at a point in time. */
 export type Seen = {
   readonly world: World
   readonly row: ClusterRow
@@ -16,13 +16,16 @@ export type Seen = {
   readonly now: number
 }
 
-/** What a run does on purpose is no news, until it asks. */
+/**
+ * Returns true while a run is active. Disruptions that it causes on purpose aren't reported as problems
+ * unless the run needs attention.
+ */
 const isWorkedOn = ({ world, row }: Seen): boolean => {
   const run = world.runs.get(row.name)
   return run !== undefined && isActive(run)
 }
 
-/** The step that each host is working on. */
+/** Returns the step that each host is currently running. */
 export const stepsAtWork = ({ orders }: World): ReadonlyMap<HostId, Said> =>
   new Map(
     [...orders.values()]
@@ -33,7 +36,10 @@ export const stepsAtWork = ({ orders }: World): ReadonlyMap<HostId, Said> =>
       ]),
   )
 
-/** How many servers vote, of how many. A silent server on SQLite is up for all that anybody knows. */
+/**
+ * Counts the voting servers, how many are up, and how many are needed. An unreachable SQLite server counts as
+ * up, because nothing indicates otherwise.
+ */
 export const votesOf = (seen: Seen): LiveCluster['votes'] => {
   const { etcd, members } = seen.shown
   const isSpared = (name: string | null): boolean =>
@@ -60,7 +66,7 @@ const NODES = {
   unknown: null,
 } as const
 
-/** What the cluster knows of each of its hosts. */
+/** Returns each member host's role, etcd status and current step, as its cluster sees them. */
 export const partsOf = (seen: Seen, steps: ReadonlyMap<HostId, Said>): ReadonlyMap<HostId, Part> => {
   const { world, row, shown, now } = seen
   const ids = new Map(membersOf(world, row.settled.roles).map(({ name, id }) => [name, id]))

@@ -7,7 +7,7 @@ import { liveCluster, livePlan } from './live-cluster.ts'
 import type { Part } from './live-host.ts'
 import { partsOf, stepsAtWork } from './live-members.ts'
 
-/** Clusters and hosts as they are now; an entry that wasn't made anew is the same object as the last time. */
+/** The current cluster and host entries. An entry that wasn't rebuilt is the same object as last time. */
 export type Looked = { readonly clusters: readonly LiveCluster[]; readonly hosts: readonly LiveHost[] }
 
 type OfCluster = {
@@ -40,8 +40,8 @@ const lookAtClusters = async (
 }
 
 /**
- * Gives a way to look again and again. A look `only` at some hosts takes the clusters as they were, and costs
- * little.
+ * Returns a function that refreshes the overview's entries. Refreshing `only` some hosts reuses the cluster
+ * entries and is cheap.
  */
 export const createLook = (context: Context): ((only?: ReadonlySet<HostId>) => Promise<Looked>) => {
   const hostsWith = createHostEntries(context.world)

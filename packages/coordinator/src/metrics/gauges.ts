@@ -42,7 +42,10 @@ const ofServers = (measure: (host: HostRow) => Values): Measure =>
     serversOf(source, name).flatMap((host) => under({ host: host.name }, measure(host))),
   )
 
-/** How many have each of these values; those that none has are there too, so that no alert misses a series. */
+/**
+ * Counts the occurrences of each label value. Values with a count of zero are included, so that alerts never
+ * miss a series.
+ */
 const counted = (label: string, all: readonly string[], found: readonly string[]): readonly Sample[] =>
   all.map((value) => [{ [label]: value }, found.filter((one) => one === value).length])
 
@@ -96,7 +99,7 @@ const ofTasks =
   ({ context }) =>
     [...context.world.tasks].flatMap(([task, status]) => under({ task }, measure(status)))
 
-/** Every metric: what it means, and how it is measured. */
+/** All Prometheus gauges, each with its help text and the function that measures it. */
 export const GAUGES: Readonly<Record<string, readonly [help: string, measure: Measure]>> = {
   drover_build_info: ['The version of the coordinator.', ({ live }) => [[{ version: live.version }, 1]]],
   drover_hosts: [

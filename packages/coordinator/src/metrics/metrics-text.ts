@@ -4,7 +4,10 @@ import { feedOf } from '../live/feed.ts'
 import { readReceivers } from '../store/receivers.ts'
 import { GAUGES } from './gauges.ts'
 
-/** All gauges as they are now, in Prometheus's text format. Nothing is kept: what is gone has no sample. */
+/**
+ * Renders the current value of all gauges in the Prometheus text format. Nothing is cached, so removed
+ * resources have no samples.
+ */
 export const metricsText = async (context: Context): Promise<string> => {
   const registry = new Registry()
   const receivers = (await readReceivers(context.db)).map(({ shown }) => shown)

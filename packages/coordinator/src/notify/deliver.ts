@@ -9,7 +9,7 @@ import { type Address, openAddress, type ReceiverRow } from '../store/receivers.
 
 const LIMIT_MS = 10_000
 
-/** As Standard Webhooks has it, so that its libraries can check it. */
+/** Signs a webhook according to the Standard Webhooks spec, so that its libraries can verify it. */
 const signed = ({ secret }: Address, { type, cause, at }: Message, body: string): Formed['headers'] => {
   const [id, time] = [`${cause}-${type}`, String(Math.floor(at / 1000))]
   const key = Buffer.from(secret.replace('whsec_', ''), 'base64')
@@ -59,7 +59,7 @@ const mail = async (to: string, { headers, body }: Formed): Promise<void> => {
   if (code !== 0) throw new Error(`sendmail failed: ${said.trim() || 'it took too long, or said nothing'}`)
 }
 
-/** Sends a message once; gives the receiver with how that went. */
+/** Makes one attempt to send an alert. Returns the channel's row, updated with the result. */
 export const deliver = async (context: Context, row: ReceiverRow, message: Message): Promise<ReceiverRow> => {
   const { shown } = row
   try {

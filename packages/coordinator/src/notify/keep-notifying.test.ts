@@ -15,7 +15,7 @@ const world = useSite()
 const ask = async (line: Parameters<typeof call>[1], body?: object) =>
   call(world.coordinator, line, { token: world.admin, body })
 
-/** A receiver that answers with these statuses, then with 200. */
+/** Starts a webhook server that responds with these statuses, then with 200. */
 const listen = async (statuses: number[]) => {
   const got: { headers: IncomingHttpHeaders; body: string }[] = []
   const server = createServer((request, response) => {

@@ -9,7 +9,10 @@ import { feedOf } from '../live/feed.ts'
 import { readReceivers, type ReceiverRow, updateReceiver } from '../store/receivers.ts'
 import { deliver } from './deliver.ts'
 
-/** Chats take about one message a second. */
+/**
+ * The maximum number of alerts per channel and pass, because chat services accept about one message per
+ * second.
+ */
 const AT_ONCE = 5
 
 const isQuiet = ({ quiet, timeZone }: Receiver, now: number): boolean => {
@@ -34,8 +37,8 @@ const messageOf = ({ settings, wallTime }: Context, { id, isTold, cause }: Notic
 }
 
 /**
- * A message is noted as sent after it has arrived: after a crash it comes twice, with the same id, and never
- * not.
+ * Sends a channel's due alerts. An alert is marked as sent only after delivery, so a crash can duplicate it
+ * (with the same ID) but never lose it.
  */
 const serve = async (context: Context, stored: ReceiverRow, live: Live): Promise<void> => {
   const [now, { cluster }] = [context.now(), stored.shown]
@@ -64,8 +67,8 @@ const serve = async (context: Context, stored: ReceiverRow, live: Live): Promise
 }
 
 /**
- * Tells each receiver what is due. Right after a start no host counts as silent yet, which would end each
- * cause.
+ * Sends the due alerts to every notification channel. Does nothing just after startup, when no host counts as
+ * unreachable yet and open alerts would wrongly be resolved.
  */
 export const notify = async (context: Context): Promise<void> => {
   const receivers = context.now() - context.startedAt < SILENT_AFTER ? [] : await readReceivers(context.db)

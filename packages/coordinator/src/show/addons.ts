@@ -5,7 +5,7 @@ import { nameOf } from '../world/name-of.ts'
 import type { World } from '../world/world.ts'
 
 type Told = ToldFacts['manifests'][string]
-/** What a server says of one file; undefined: it has none. */
+/** One server's report on a manifest file. The report is undefined if the server doesn't have the file. */
 type Sight = { readonly host: string; readonly told: Told | undefined }
 
 const sightsOf = (world: World, { settled: { roles } }: ClusterRow, name: string): readonly Sight[] =>
@@ -16,13 +16,19 @@ const sightsOf = (world: World, { settled: { roles } }: ClusterRow, name: string
       told: world.hosts.get(id as HostId)?.facts?.value.facts.manifests[name],
     }))
 
-/** All servers see the same objects, so the best that one of them says of these bytes holds. */
+/**
+ * Returns the most favourable report on this version of a manifest. All servers see the same objects, so one
+ * positive report is enough.
+ */
 const bestOf = (sights: readonly Sight[], { sha256 }: Manifest): Told | undefined => {
   const told = sights.flatMap((sight) => (sight.told?.sha256 === sha256 ? [sight.told] : []))
   return told.find(({ ready }) => ready) ?? told.find(({ applied }) => applied) ?? told[0]
 }
 
-/** The add-ons of a cluster: what is asked for, and what k3s has made of it as its servers said last. */
+/**
+ * Builds the view of a cluster's add-ons: those in the spec, with their status from the servers' last
+ * reports.
+ */
 export const showAddons = (world: World, cluster: ClusterRow): NonNullable<Cluster['addons']> =>
   (cluster.spec.addons ?? []).map((addon) => {
     const files = wantedManifests(cluster).filter((manifest) => manifest.addon === addon.name)
@@ -40,8 +46,8 @@ export const showAddons = (world: World, cluster: ClusterRow): NonNullable<Clust
   })
 
 /**
- * Add-ons that need a person, while no run is at it: what isn't ready, and what somebody has changed, which
- * Drover doesn't take back by itself.
+ * Finds add-ons that need attention while no run is open: those that aren't ready, and those changed by hand,
+ * which Drover doesn't revert automatically.
  */
 export const findLateAddons = (world: World, cluster: ClusterRow): readonly Finding[] => {
   if (world.runs.get(cluster.name)?.endedAt === null) return []

@@ -8,13 +8,13 @@ import { toldSnapshots } from '../world/told-snapshots.ts'
 import type { World } from '../world/world.ts'
 import { nextAfter } from './late-snapshot.ts'
 
-/** Long enough for the first retries of an upload, and for a run that holds uploads back. */
+/** Long enough for an upload's first retries, and for a run that delays uploads. */
 const UPLOAD_GRACE_MS = 3_600_000
 
 /**
- * Since when a backup has been due: the servers have had a good snapshot that is newer than the newest
- * backup. They may have pruned the first such snapshot by now, so its scheduled time counts too. Null: none
- * is due.
+ * Returns when a backup became due, or null if none is. A backup is due once the servers have a good snapshot
+ * newer than the newest backup. They may have pruned the first such snapshot since, so its scheduled time
+ * counts too.
  */
 const backupDueSince = (world: World, cluster: ClusterRow, now: Time): Time | null => {
   const newest = newestBackupAt(world, cluster, now) ?? cluster.createdAt
@@ -42,7 +42,7 @@ const findLateBackup = (world: World, cluster: ClusterRow, now: Time): readonly 
   return [{ level: 'asks', said, on: [] }]
 }
 
-/** Damage needs attention unless a newer backup is intact. */
+/** A damaged backup needs attention unless a newer one is intact. */
 const findDamagedBackups = (world: World, cluster: ClusterRow, now: Time): readonly Finding[] =>
   copiesOf(world, cluster).flatMap(({ snapshot, damage }) => {
     if (damage === undefined) return []
@@ -72,7 +72,7 @@ const findFutureSnapshots = (world: World, cluster: ClusterRow, now: Time): read
   }))
 }
 
-/** What is wrong with the backups of a cluster: they don't arrive, are damaged, or have a wrong date. */
+/** Finds problems with a cluster's backups: overdue, damaged, or dated in the future. */
 export const findBackupProblems = (world: World, cluster: ClusterRow, now: Time): readonly Finding[] => [
   ...findLateBackup(world, cluster, now),
   ...findDamagedBackups(world, cluster, now),

@@ -2,7 +2,7 @@ import type { Finding } from '@drover/protocol'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { World } from '../world/world.ts'
 
-/** What the last check of the network found wrong, as warnings: none of it keeps Drover from going on. */
+/** Returns the problems from the last network check as warnings, because none of them blocks Drover. */
 export const findBlockedPaths = (
   { networkChecks }: World,
   { name, createdAt }: ClusterRow,

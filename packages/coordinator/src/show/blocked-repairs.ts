@@ -3,7 +3,7 @@ import type { ClusterRow } from '../store/clusters.ts'
 import { policyFailure } from '../world/tasks.ts'
 import { membersOf, type World } from '../world/world.ts'
 
-/** A finding for the server of a cluster that is gone, and that only a person can replace. */
+/** Reports each offline server that automatic repair failed to replace, so that the operator can do it. */
 export const findBlockedRepairs = (world: World, cluster: ClusterRow): readonly Finding[] => {
   const why = policyFailure(world, 'repair', cluster.name)
   if (why === undefined) return []

@@ -17,7 +17,10 @@ const SERVER: HostCertificates = {
   authorities: { 'server/tls/server-ca.crt': NOW + 3600 * DAY },
   served: NOW + 100 * DAY,
 }
-/** A server and an agent; `null`: a host that told nothing yet, `undefined`: one that can't. */
+/**
+ * Builds a state with a server and an agent. `null` means that the host hasn't reported yet, and `undefined`
+ * that it can't.
+ */
 const worldOf = (server: HostCertificates | null | undefined, agent: typeof server): World => {
   const world = emptyWorld()
   const settled = { roles: { [ONE]: 'server', [TWO]: 'agent' } } as Partial<Settled>

@@ -8,7 +8,7 @@ import type { World } from '../world/world.ts'
 type Ends = Pick<CertificatesShown, 'endsAt' | 'unknown' | 'certificates'>
 type Ended = HostCertificates['leaves']
 
-/** The certificates of one use, the first to end first. */
+/** Sorts a group of certificates by expiry, earliest first. */
 const endsOf = onceFor((files: Ended): Ends => {
   const certificates = Object.entries(files)
     .map(([file, endsAt]) => ({ file, endsAt }))
@@ -25,7 +25,10 @@ const unknownEnds = (unknown: NonNullable<Ends['unknown']>): Ends => ({
 const oneEnd = (endsAt: number | null): Ends =>
   endsAt === null ? unknownEnds('not-told') : { endsAt, unknown: null, certificates: [] }
 
-/** What a host last told of its certificates; `undefined`: its Drover agent is too old for that. */
+/**
+ * Returns a host's last certificate report: null if it hasn't reported yet, or undefined if its Drover agent
+ * is too old to.
+ */
 const toldBy = (world: World, id: HostId): HostCertificates | null | undefined => {
   const state = world.hosts.get(id)?.inventory.sections.state
   return state === undefined ? null : state.certificates
@@ -39,7 +42,9 @@ const ofHost = (world: World, { name, settled }: ClusterRow, id: HostId): readon
   return settled.roles[id] === 'server' ? [k3s, { ...about, use: 'api', ...oneEnd(told.served) }] : [k3s]
 }
 
-/** The CAs as the first server tells them that knows any: all servers of a cluster have the same. */
+/**
+ * Returns the cluster's CAs from the first server that reports any, because all servers have the same ones.
+ */
 const ofCluster = (
   world: World,
   { name, settled }: ClusterRow,
@@ -58,7 +63,10 @@ const ofCluster = (
 
 const endOfPem = (pem: string): number => new X509Certificate(pem).validToDate.getTime()
 
-/** Every certificate that ends, of all clusters and the coordinator (its own as PEM), the first to end first. */
+/**
+ * Lists the certificates of all clusters and the coordinator, earliest expiry first. `own` is the
+ * coordinator's certificate in PEM.
+ */
 export const showCertificates = (world: World, own: string): CertificatesShown[] => {
   const coordinator = { cluster: null, host: null, use: 'coordinator', ...oneEnd(endOfPem(own)) } as const
   const ofClusters = [...world.clusters.values()].flatMap((cluster) => {

@@ -17,7 +17,7 @@ const showWhy = onceFor((why: Settled['why']): Cluster['why'] =>
   why.map((said) => ({ code: said.code, args: { ...said.args } })),
 )
 
-/** A cluster as the API shows it at a moment (ms); `pending` is a forecast that waits for approval. */
+/** Builds a cluster's API response as of `now` (ms). `pending` is the ID of a plan that awaits approval. */
 export const showCluster = (
   world: World,
   cluster: ClusterRow,

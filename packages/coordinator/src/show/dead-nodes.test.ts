@@ -9,7 +9,7 @@ import { findDeadNodes } from './dead-nodes.ts'
 const ONE = 'h-aaaaaaaaaaaaaaaa' as HostId
 const cluster = { name: 'home', settled: { roles: { [ONE]: 'server' } } } as unknown as ClusterRow
 
-/** The server `one` tells of these Nodes. */
+/** Builds a state in which the server `one` reports these Nodes. */
 const telling = (...nodes: readonly Partial<NodeSeen>[]): World => {
   const world = emptyWorld()
   const byName: Record<string, unknown> = Object.fromEntries(nodes.map((node) => [node.name ?? '', node]))

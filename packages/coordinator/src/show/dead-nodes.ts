@@ -3,12 +3,12 @@ import type { ClusterRow } from '../store/clusters.ts'
 import { hostlessNodes } from '../world/hostless-nodes.ts'
 import type { World } from '../world/world.ts'
 
-/** So many are named at once; the others are when those are gone. */
+/** The finding lists at most this many Nodes. The rest appear once those are deleted. */
 const MOST = 10
 
 /**
- * A finding for Nodes that aren't ready and have no host: Kubernetes keeps them, and the pods that ran there,
- * until somebody deletes them.
+ * Reports Nodes that aren't Ready and belong to no host. Kubernetes keeps them, and their pods, until the
+ * operator deletes them.
  */
 export const findDeadNodes = (world: World, cluster: ClusterRow): readonly Finding[] => {
   const dead = hostlessNodes(world, cluster).filter(({ ready }) => !ready)

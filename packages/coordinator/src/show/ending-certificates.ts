@@ -12,7 +12,10 @@ const URGENT_CA = 180 * DAY
 
 type Leaves = { readonly level: Finding['level']; readonly named: Said['args'] }
 
-/** Who renews them: Drover in the window that the spec has for upgrades, else a person. */
+/**
+ * Builds the finding for expiring leaf certificates. Drover renews them if the spec has an upgrade window,
+ * otherwise the operator must.
+ */
 const ofLeaves = (
   world: World,
   { name, spec: { upgrade } }: ClusterRow,
@@ -27,7 +30,7 @@ const ofLeaves = (
 }
 
 /**
- * A finding each where certificates of k3s end within 90 days of `now` (ms), or CAs of the cluster within two
+ * Reports k3s certificates that expire within 90 days of `now` (ms), and cluster CAs that expire within two
  * years.
  */
 export const findEndingCertificates = (world: World, cluster: ClusterRow, now: number): Finding[] => {

@@ -6,7 +6,7 @@ const DAY = 86_400_000
 const SOON = 90 * DAY
 const URGENT = 30 * DAY
 
-/** A finding where the minor version of k3s that a cluster is on gets no more fixes soon, or none already. */
+/** Reports a cluster whose k3s minor version has reached, or will soon reach, its end of life. */
 export const findEndingLine = ({ name, spec }: ClusterRow, now: Time): readonly Finding[] => {
   const at = lineEnd(spec.k3s.version)
   if (at === null || at > now + SOON) return []

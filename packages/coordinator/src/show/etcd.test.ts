@@ -17,7 +17,7 @@ const MEMBERS = ['one', 'two', 'three'].map((name, index) => ({
 
 type Said = { readonly peers: readonly string[] | null; readonly online: boolean; readonly leader?: null }
 
-/** What is shown of three members, of which each host says something or is silent. */
+/** Builds the view of three etcd members, each of whose hosts either reports or is unreachable. */
 const show = (says: readonly Said[]) => {
   const world = emptyWorld()
   for (const [index, { peers, online, leader = '1' }] of says.entries()) {

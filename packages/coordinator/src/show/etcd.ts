@@ -7,8 +7,8 @@ import type { World } from '../world/world.ts'
 type Listed = NonNullable<EtcdFact['members']>[number]
 
 /**
- * The members as a voter sees them, or saw them last if one has ended since; where none tells, each as it
- * tells of itself.
+ * Returns etcd's member list from a fresh report, or from a stale one if a member has stopped reporting
+ * since. If no server reports a list, builds one from the members' reports about themselves.
  */
 const listOf = (told: readonly Told[]): readonly Listed[] =>
   told.find(({ etcd: { members }, isFresh }) => isFresh && members !== null)?.etcd.members ??
@@ -23,24 +23,31 @@ const listOf = (told: readonly Told[]): readonly Listed[] =>
 const nodesOf = ({ host, isFresh }: Told): StoredSight['nodes'] =>
   isFresh ? (host.facts?.value.cluster?.nodes ?? null) : null
 
-/** The condition EtcdIsVoter of a host's Node, by the newest word of a server that knows the Nodes. */
+/** Returns the EtcdIsVoter condition of a host's Node, from the newest server report that includes Nodes. */
 const conditionOf = (told: readonly Told[], name: string | null): boolean | null => {
   const nodes = told.map(nodesOf).find((one) => one !== null)
   return (name === null ? undefined : nodes?.[name]?.etcdIsVoter) ?? null
 }
 
-/** The others that a member has no connection to, by its own list and its own word; null where it says none. */
+/**
+ * Returns the peers that a member reports no connection to, or null if it has no fresh report on its peers.
+ */
 const apartFrom = ({ etcd: { id, members }, peers, isFresh }: Told): string[] | null =>
   members === null || peers === null || !isFresh
     ? null
     : members.filter((one) => one.id !== id && !peers.includes(one.id)).map(({ name, peer }) => name || peer)
 
-/** A learner has no vote to give; a member of a full etcd gives its own. */
+/**
+ * A member is healthy if it reports that it votes, which it does even when etcd is full. A learner can't
+ * vote, so it only needs to be healthy and know a leader.
+ */
 const isWell = (etcd: EtcdFact): boolean => saysItVotes(etcd) || (etcd.healthy && etcd.leader !== null)
 
 type Own = Pick<EtcdShown['members'][number], 'host' | 'healthy' | 'apart' | 'seenAt'>
 
-/** What a member's own host says of it; how it is only where that was said not long ago. */
+/**
+ * Returns a member's status as reported by its own host. Its health is included only if the report is fresh.
+ */
 const ownWord = (own: Told | undefined): Own => {
   if (own === undefined) return { host: null, healthy: null, apart: null, seenAt: null }
   const { host, etcd, isFresh, seenAt } = own
@@ -70,11 +77,14 @@ const showMember = (
   }
 }
 
-/** True while what is approved is etcd, and the objects are still in SQLite. */
+/** Returns true while the approved datastore is etcd but the data is still in SQLite. */
 const isToGrow = ({ hosts }: World, { settled: { seed } }: ClusterRow): boolean =>
   hosts.get(seed)?.facts?.value.facts.k3s?.datastore === 'sqlite'
 
-/** The members of a cluster's etcd at a moment (ms), and what may be lost of them; null on SQLite. */
+/**
+ * Builds the view of a cluster's etcd members and fault tolerance as of `now` (ms). Returns null for SQLite
+ * clusters.
+ */
 export const showEtcd = (world: World, cluster: ClusterRow, now: number): EtcdShown | null => {
   const { etcd: timing } = cluster.settled
   if (timing === undefined || isToGrow(world, cluster)) return null
@@ -85,7 +95,8 @@ export const showEtcd = (world: World, cluster: ClusterRow, now: number): EtcdSh
   const voting = members.filter(({ member }) => member === 'voter')
   const voters = voting.length
   const quorum = quorumOf(voters)
-  // A member that knows a leader proves a quorum, also where Drover agents are too old to say who is in it.
+  // A member that knows a leader proves that there is a quorum, even if the Drover agents are too old to
+  // report who is in it.
   const proved = told.some(isVoting) ? quorum : 0
   const healthy = Math.max(proved, voting.filter((member) => member.healthy === true).length)
   return {

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { fullAt } from './filling-disks.ts'
 
 const DAY = 86_400_000
-/** One look a day, the last on the day 0. */
+/** Builds one free-space sample per day, ending on day 0. */
 const days = (...free: readonly number[]): Parameters<typeof fullAt>[0] =>
   free.map((mb, index) => [(index + 1 - free.length) * DAY, mb] as const)
 

@@ -8,15 +8,15 @@ import { largestOld } from './largest-old.ts'
 const DAY = 86_400_000
 const SOON = 30 * DAY
 const URGENT = 7 * DAY
-/** With fewer days anything could be a trend. */
+/** Fewer daily samples than this can't show a trend. */
 const FEWEST = 4
 
 const medianOf = (values: readonly number[]): number =>
   values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? 0
 
 /**
- * When a disk will be full if it goes on as on most days: one new image is no trend. Null where it isn't
- * filling up, or too little is known.
+ * Predicts when a disk will be full from its median daily change, so that a single large image doesn't count
+ * as a trend. Returns null if it isn't filling up or there are too few samples.
  */
 export const fullAt = (known: readonly FreeSpace[]): Time | null => {
   const last = known.at(-1)
@@ -29,7 +29,7 @@ export const fullAt = (known: readonly FreeSpace[]): Time | null => {
   return change >= 0 ? null : Math.round(last[0] + last[1] / -change)
 }
 
-/** A finding for each host of a cluster whose disk will be full within 30 days of a moment (ms). */
+/** Reports each host of a cluster whose disk will be full within 30 days of `now` (ms). */
 export const findFillingDisks = (
   world: World,
   { settled: { roles } }: ClusterRow,

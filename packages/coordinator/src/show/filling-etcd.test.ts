@@ -8,7 +8,7 @@ import { findFillingEtcd } from './filling-etcd.ts'
 const NOW = 1_000_000
 type Space = EtcdFact['space']
 
-/** What is said of a cluster whose servers tell this of their etcd, some time ago. */
+/** Returns the findings for a cluster whose servers reported this etcd space usage `ago` ms earlier. */
 const found = (spaces: readonly Space[], { ago = 0, quotaGb }: { ago?: number; quotaGb?: number } = {}) => {
   const world = emptyWorld()
   const roles = Object.fromEntries(

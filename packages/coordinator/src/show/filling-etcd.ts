@@ -3,7 +3,7 @@ import type { ClusterRow } from '../store/clusters.ts'
 import { toldBy } from '../world/etcd-told.ts'
 import type { World } from '../world/world.ts'
 
-/** Shares of what etcd's data may take, from which on a person should know, and should do something. */
+/** The shares of etcd's quota at which the operator is informed, and at which it needs attention. */
 const [SOON, URGENT] = [0.6, 0.8]
 
 type Space = NonNullable<EtcdFact['space']> & { readonly quotaMb: number }
@@ -11,8 +11,8 @@ type Space = NonNullable<EtcdFact['space']> & { readonly quotaMb: number }
 const share = ({ usedMb, quotaMb }: Space): number => usedMb / quotaMb
 
 /**
- * A finding where etcd of a cluster runs out of room at a moment (ms), by its fullest member: what counts is
- * the data, since what is free inside the file is used again. Once it is full, that is all there is to say.
+ * Reports etcd running out of space, based on its fullest member. It counts the data in use, not the file
+ * size, because etcd reuses free space in the file. Once etcd is full, only that is reported.
  */
 export const findFillingEtcd = (world: World, cluster: ClusterRow, now: number): readonly Finding[] => {
   const spaces = toldBy(world, cluster, now).flatMap(({ etcd: { space }, isFresh }): Space[] =>

@@ -1,6 +1,6 @@
 import type { FirewallFact, Host } from '@drover/protocol'
 
-/** A host's firewall as the API shows it. */
+/** Converts a host's firewall fact to its API response. */
 export const showFirewall = (fact: FirewallFact): NonNullable<Host['firewall']> => ({
   state: stateOf(fact),
   rules: (fact.staged ?? fact.active)?.rules ?? null,

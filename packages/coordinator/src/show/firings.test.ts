@@ -32,7 +32,7 @@ const FULL = {
   elapsedMs: 1,
 } as const
 
-/** The end of a try for a planned time so many hours before noon. */
+/** Builds a finished attempt of the job scheduled `hours` before noon. */
 const row = (hours: number, change: Partial<OrderRow> = {}): Firing => {
   const at = NOON - hours * HOUR
   const time = new Date(at).toISOString().slice(0, 16).replaceAll(/[-:]/g, '').toLowerCase()

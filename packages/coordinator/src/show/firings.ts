@@ -16,12 +16,12 @@ import type { World } from '../world/world.ts'
 import { showSchedules } from './schedules.ts'
 import { nameOf } from '../world/name-of.ts'
 
-/** As long is a planned time in an id, such as `20261121t1800z`. */
+/** The length of the scheduled time in a job ID, such as `20261121t1800z`. */
 const TIME_LENGTH = 14
-/** So many planned times of a schedule are shown. */
+/** At most this many past jobs are listed per host. */
 const MOST = 20
 
-/** What the schedules of all clusters did and do next: of each host the next time, then the newest ones. */
+/** Lists the scheduled jobs of all clusters, latest first: each host's next job, then its recent ones. */
 export const showFirings = (world: World, now: number): FiringShown[] =>
   [...world.clusters.values()]
     .flatMap((cluster) => [...dueOf(world, cluster, now), ...endedOf(world, cluster)])
@@ -53,11 +53,14 @@ const about = (cluster: ClusterRow, named: Named): Named & Pick<FiringShown, 'cl
 const endedOf = (world: World, cluster: ClusterRow): readonly FiringShown[] =>
   Object.keys(cluster.settled.roles).flatMap((id) => endedOn(world, cluster, id as HostId))
 
-/** What a cluster of the same name did before is no firing of this one. */
+/** Excludes the jobs of a deleted cluster with the same name. */
 const isOfThis = (cluster: ClusterRow, row: Firing): boolean =>
   row.cluster === cluster.name && row.createdAt >= cluster.createdAt
 
-/** The last try of each planned time, the newest first: it stands for it. */
+/**
+ * Returns the last attempt of each scheduled job, newest first. The last attempt determines the job's
+ * outcome.
+ */
 const lastTries = (world: World, cluster: ClusterRow, id: HostId): readonly Firing[] => {
   const last = new Map<string, Firing>()
   for (const row of world.firings.get(id) ?? []) {
@@ -87,21 +90,24 @@ const endOf = (world: World, cluster: ClusterRow, { id, row }: End): FiringShown
 
 const keyOf = ({ id }: Firing): string => id.split('/')[1] ?? ''
 
-/** True where a good snapshot of the cluster was taken since, by whomever. */
+/**
+ * Returns true if the host has taken a good snapshot since the job's scheduled time, whether scheduled or
+ * manual.
+ */
 const isMadeUp = (world: World, cluster: ClusterRow, { host, planned }: FiringShown): boolean =>
   toldSnapshots(world, cluster).some(
     ({ host: id, snapshot }) =>
       world.hosts.get(id)?.name === host && isGoodSnapshot(snapshot, cluster.name) && snapshot.at >= planned,
   )
 
-/** The last try of the newest planned time of a schedule, where it did not end well. */
+/** Returns the last attempt of a schedule's newest job if it failed, and null otherwise. */
 const failedLast = (
   world: World,
   cluster: ClusterRow,
   { id, schedule }: { readonly id: HostId; readonly schedule: string },
 ): FiringShown | null => {
   const begin = `${id}/sched-${schedule}-`
-  // of `a` and `a-b` each has its own
+  // Check the length too, so that schedule `a` doesn't match the jobs of schedule `a-b`.
   const long = begin.length + TIME_LENGTH
   const row = world.firings
     .get(id)
@@ -112,8 +118,7 @@ const failedLast = (
 }
 
 /**
- * A finding for each of a cluster's schedules whose newest planned time has no snapshot: it stays until one
- * was taken.
+ * Reports each schedule whose newest job produced no snapshot. The finding stays until a snapshot is taken.
  */
 export const findMissedFirings = (
   world: World,

@@ -5,7 +5,7 @@ import { membersOf, type World } from '../world/world.ts'
 
 const minuteOf = (at: Time): string => new Date(at).toISOString().slice(11, 16)
 
-/** A finding for each host of a cluster that comes and goes, at a moment (ms). */
+/** Reports each host of a cluster that keeps disconnecting and reconnecting, as of `now` (ms). */
 export const findFlappingHosts = (
   world: World,
   { settled: { roles } }: ClusterRow,

@@ -13,7 +13,7 @@ import { serversFirst } from './servers-first.ts'
 import { showFinding, showWait } from './wait.ts'
 import { nameOf } from '../world/name-of.ts'
 
-/** A stored forecast as the API shows it. */
+/** Converts a stored plan to its API response. */
 export const showForecast = (
   world: World,
   row: ForecastRow,
@@ -49,7 +49,7 @@ export const showForecast = (
   }
 }
 
-/** What a step with these params will do, in words as data. */
+/** Returns the message that describes what a step with these params does. */
 export const describe = (kind: string, params: unknown): Said => {
   const step = (STEPS as unknown as Record<string, StepDefinition<string, unknown, unknown> | undefined>)[
     kind

@@ -4,10 +4,10 @@ import { membersOf, type World } from '../world/world.ts'
 
 type RunFolder = NonNullable<HostTraits['run']>
 
-/** Parts that are left. */
+/** The free shares of `/run` below which the operator is informed, and below which it needs attention. */
 const [SOON, URGENT] = [0.2, 0.1]
 
-/** What is left, of room or of files, whichever ends first; a file system may have no limit of files. */
+/** Returns the free share of space or inodes, whichever is lower. A file system may have no inode limit. */
 const leftOf = ({ mb, freeMb, files, freeFiles }: RunFolder): number =>
   Math.min(freeMb / Math.max(1, mb), files === 0 ? 1 : freeFiles / files)
 
@@ -18,7 +18,7 @@ const saidOf = (host: string, { mb, freeMb, freeFiles, log }: RunFolder): Said =
   return say('finding.run-log', { host, free: freeMb, size: log.mb, namespace, pod })
 }
 
-/** A finding for each host of a cluster whose `/run` is nearly full: then no container starts there. */
+/** Reports each host of a cluster whose `/run` is nearly full, because no container can start once it is. */
 export const findFullRunFolders = (world: World, { settled: { roles } }: ClusterRow): readonly Finding[] =>
   membersOf(world, roles).flatMap(({ id, name, inventory }) => {
     const run = inventory.sections.state?.traits?.run

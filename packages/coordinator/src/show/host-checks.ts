@@ -15,7 +15,7 @@ import type { HostRow } from '../store/hosts.ts'
 import { viewOf } from '../world/view.ts'
 import { clusterOf, type World } from '../world/world.ts'
 
-/** What a host outside any cluster is checked for: three servers with nothing but defaults. */
+/** The spec that a host outside any cluster is checked against: three servers with default settings. */
 const DEFAULTS = ClusterSpecSchema.parse({
   cluster: 'default',
   k3s: { version: 'v1.36.2+k3s1' },
@@ -36,7 +36,7 @@ const asShown = ({ code, faults }: CheckResult): readonly CheckShown[] => {
   }))
 }
 
-/** What a host is wanted for: its place in its cluster, or any that its install line allows. */
+/** What a host is checked against: its role in its cluster, or a role that its join token allows. */
 type Place = {
   readonly cluster: string | null
   readonly role: Role
@@ -59,7 +59,9 @@ const placeOf = (world: World, row: HostRow, now: number): Place => {
   return { cluster: name, role: settled.roles[row.id] ?? 'server', spec, view, servers }
 }
 
-/** What a host has and lacks for k3s, by its last inventory, as the API shows it at a moment (ms). */
+/**
+ * Runs the k3s prerequisite checks on a host's last inventory, and builds the API response as of `now` (ms).
+ */
 export const showHostChecks = (
   world: World,
   row: HostRow,

@@ -9,22 +9,25 @@ import { clusterOf, type HostLive, type World } from '../world/world.ts'
 
 const UNSEEN: HostLive = { online: false, onlineAt: 0, clockOffsetMs: null }
 
-/** Whoever is connected counts as seen when its session began, and every so many ms since. */
+/** A connected host's last-seen time advances in steps of this size from the start of its session. */
 const SEEN_EVERY = 5_000
 
 /**
- * When a host was last seen (ms). Each has moments of its own: a thousand that changed at once would hold up
- * whoever asks for all of them then.
+ * Returns when a host was last seen (ms). Each host's value advances at a different time, because a thousand
+ * changing at once would slow down the host list.
  */
 export const lastSeenOf = (world: World, host: HostRow, now: number): number | null => {
   const live = world.live.get(host.id) ?? UNSEEN
   return live.online ? now - (Math.max(0, now - live.onlineAt) % SEEN_EVERY) : host.lastSeen
 }
 
-/** A host as the API shows it at a moment (ms). */
+/** Builds a host's API response as of `now` (ms). */
 export const showHost = (world: World, host: HostRow, now: number): Host => showHosts(world, now)(host)
 
-/** Shows one host after the other as they are at a moment (ms): each cluster is looked at once for all. */
+/**
+ * Returns a function that builds host responses as of `now` (ms), reading each cluster's Node reports only
+ * once.
+ */
 export const showHosts = (world: World, now: number): ((host: HostRow) => Host) => {
   const seen = new Map<string, SeenByServers>()
   const nodeOf = (cluster: ClusterRow, host: HostRow): Host['node'] => {
@@ -76,7 +79,7 @@ type Told = Pick<Host, 'firewall' | 'etcd' | 'k3s'>
 
 const UNTOLD: Told = { firewall: null, etcd: null, k3s: null }
 
-/** What a host told of itself; it is the same object for as long as the host tells the same. */
+/** Extracts a host's reported fields. The result is the same object while its report is unchanged. */
 const toldBy = onceFor(({ facts: { firewall, etcd, k3s, binary } }: StoredFacts['value']): Told => ({
   firewall: showFirewall(firewall),
   etcd:

@@ -8,7 +8,10 @@ import { showCluster } from './cluster.ts'
 
 type About = Parameters<typeof showCluster>[2]
 
-/** All that a cluster is shown from. Nothing of it is ever changed in place: what is new is another object. */
+/**
+ * Lists every input of a cluster's view. They are never mutated in place, so they can be compared by
+ * identity.
+ */
 const sourcesOf = (world: World, cluster: ClusterRow, { pending }: About): readonly unknown[] => [
   cluster,
   pending,
@@ -36,7 +39,10 @@ const sourcesOf = (world: World, cluster: ClusterRow, { pending }: About): reado
   }),
 ]
 
-/** The moment (ms) at which the same would be shown otherwise: a word is too old, or a schedule was due. */
+/**
+ * Returns when (ms) the view changes even with the same inputs, because a report goes stale or a schedule
+ * comes due.
+ */
 const endOf = (
   world: World,
   { settled }: ClusterRow,
@@ -52,8 +58,8 @@ const endOf = (
   )
 
 /**
- * Shows a cluster as {@link showCluster} does; the same object again for as long as nothing of it has changed,
- * so that a list of hundreds, asked for again and again, costs little.
+ * A cached {@link clusterView}. It returns the same object while the cluster is unchanged, so polling a list
+ * of hundreds is cheap.
  */
 export const showKnownCluster = (world: World, cluster: ClusterRow, about: About): Cluster => {
   const { now } = about

@@ -5,7 +5,10 @@ import { type Kept, stillGood } from '../world/kept.ts'
 import { clusterOf, type World } from '../world/world.ts'
 import { lastSeenOf, showHosts } from './host.ts'
 
-/** All that the servers of a cluster say of its Nodes, as one object that stays while they say the same. */
+/**
+ * Returns a cache key for the servers' reports on a cluster's Nodes. It is the same object while those
+ * reports are unchanged.
+ */
 const sightOf = ({ hosts, live, known }: World, cluster: ClusterRow): Kept<null> => {
   const { roles } = cluster.settled
   const servers = (Object.keys(roles) as HostId[]).filter((id) => roles[id] === 'server')
@@ -17,7 +20,7 @@ const sightOf = ({ hosts, live, known }: World, cluster: ClusterRow): Kept<null>
   return sight
 }
 
-/** The moment (ms) at which a word of the host gets too old. */
+/** Returns when (ms) one of the host's reports next goes stale. */
 const endOf = ({ inventory, facts }: HostRow, now: number): number =>
   Math.min(
     ...[
@@ -27,8 +30,8 @@ const endOf = ({ inventory, facts }: HostRow, now: number): number =>
   )
 
 /**
- * Shows hosts as {@link showHosts} does; each as the same object again for as long as nothing of it has
- * changed, so that a list of a thousand, asked for again and again, costs little.
+ * A cached {@link createHostViewer}. It returns the same object while a host is unchanged, so polling a list
+ * of a thousand is cheap.
  */
 export const showKnownHosts = (world: World, now: number): ((host: HostRow) => Host) => {
   const show = showHosts(world, now)

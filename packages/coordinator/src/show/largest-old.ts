@@ -1,9 +1,9 @@
 import { type HostTraits, K3S, render, say } from '@drover/protocol'
 
-/** What takes how many MB, and the command that frees them. */
+/** Obsolete data on a disk: its description, its size in MB, and the command that deletes it. */
 type Old = { readonly what: string; readonly size: number; readonly command: string }
 
-/** Only root sees what is in the folders of k3s, so that its shell has to find the names. */
+/** Only root can list k3s's folders, so the globs must be expanded by a root shell. */
 const asRoot = (names: readonly string[]): string =>
   `sudo sh -c 'rm -rf ${names.map((name) => `${K3S.data}/${name}`).join(' ')}'`
 
@@ -30,8 +30,8 @@ const listOld = ({
 ]
 
 /**
- * The largest of what k3s no longer needs on a disk; null where images take more, of which only some can go,
- * or the host hasn't told.
+ * Returns the largest obsolete k3s data on a disk. Returns null if the host hasn't reported, or if images
+ * take more space, since only some of those can be removed.
  */
 export const largestOld = (old: HostTraits['oldData']): Old | null => {
   if (old === undefined) return null

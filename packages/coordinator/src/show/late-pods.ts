@@ -2,7 +2,9 @@ import { type Finding, say } from '@drover/protocol'
 import type { ClusterRow } from '../store/clusters.ts'
 import { membersOf, type World } from '../world/world.ts'
 
-/** A finding for each host with pods that have not come through its upgrade: no run waits for the last one. */
+/**
+ * Reports each host whose pods haven't recovered after its upgrade. No run waits for the last host's pods.
+ */
 export const findLatePods = (world: World, { settled: { roles } }: ClusterRow): readonly Finding[] =>
   membersOf(world, roles).flatMap(({ id, name, facts }): Finding[] => {
     const pods = facts?.value.facts.latePods ?? []

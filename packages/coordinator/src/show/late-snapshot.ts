@@ -5,10 +5,12 @@ import { hasWrongDate } from '../world/backups.ts'
 import { toldSnapshots } from '../world/told-snapshots.ts'
 import type { World } from '../world/world.ts'
 
-/** A snapshot may start up to an hour after its planned time, and take a while. */
+/** A snapshot may start up to an hour after its scheduled time, and then takes a while. */
 const PATIENCE = 2 * 3_600_000
 
-/** When the newest good snapshot on the servers was taken, of those with a credible date. */
+/**
+ * Returns when the newest good snapshot on the servers was taken, ignoring those with an implausible date.
+ */
 const newestOf = (world: World, cluster: ClusterRow, now: number): number | null => {
   const all = toldSnapshots(world, cluster)
     .filter(({ snapshot }) => isGoodSnapshot(snapshot, cluster.name) && !hasWrongDate(world, snapshot, now))
@@ -16,10 +18,10 @@ const newestOf = (world: World, cluster: ClusterRow, now: number): number | null
   return all.length === 0 ? null : Math.max(...all)
 }
 
-/** The next planned time after another, of a spec: to make the clock of a time zone takes long. */
+/** Caches a spec's next scheduled time, because building a time zone's clock is slow. */
 const plannedOf = onceFor((_spec: ClusterRow['spec']) => new Map<number, number | null>())
 
-/** The first time after `at` for which a spec schedules a snapshot; null without a schedule. */
+/** Returns the first time after `at` for which a spec schedules a snapshot, or null if it has no schedule. */
 export const nextAfter = (spec: ClusterRow['spec'], at: number): number | null => {
   if (spec.snapshots === false) return null
   const known = plannedOf(spec)
@@ -35,8 +37,8 @@ export const nextAfter = (spec: ClusterRow['spec'], at: number): number | null =
 const minuteOf = (at: number): string => `${new Date(at).toISOString().slice(0, 16)}Z`
 
 /**
- * A finding where the schedule of a cluster planned a snapshot and none came, at a moment (ms). The last run
- * may have changed the schedule: what was planned before it counts no more.
+ * Reports a scheduled snapshot that is overdue at `now` (ms). Times before the last run are ignored, because
+ * that run may have changed the schedule.
  */
 export const findLateSnapshot = (world: World, cluster: ClusterRow, now: number): Finding[] => {
   const newest = newestOf(world, cluster, now)

@@ -4,7 +4,7 @@ import { addressesText } from '../core/planner/settle/address.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import { membersOf, type World } from '../world/world.ts'
 
-/** A warning for each host that no longer has its node address, on the interface that k3s is told. */
+/** Reports each host that no longer has its node address on the interface that k3s is configured to use. */
 export const findLostAddresses = (world: World, { settled }: ClusterRow): readonly Finding[] =>
   membersOf(world, settled.roles).flatMap(({ id, name: host, inventory }) => {
     const [place, nics] = [settled.node[id], inventory.sections.network?.nics]

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest'
 import { emptyWorld } from '../world/world.ts'
 import { findLostQuorum } from './lost-quorum.ts'
 
-/** Each server by how it is; one that is starting has no member that answers. */
+/** Takes the servers' states, separated by spaces. A starting server has no responding etcd member. */
 const found = (servers: string): readonly string[] => {
   const world = emptyWorld()
   for (const [at, is] of servers.split(' ').entries()) {

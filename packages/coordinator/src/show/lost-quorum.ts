@@ -9,9 +9,9 @@ const runsK3s = ({ facts }: HostRow): boolean =>
   ['starting', 'active'].includes(facts?.value.facts.k3s?.state ?? '')
 
 /**
- * A finding where too few servers are left for a write, and no run waits for them. It doesn't go by what etcd
- * says: without a quorum k3s ends, and its member no longer answers. Silent isn't down: it takes a server
- * that is heard and can't vote.
+ * Reports a cluster with too few servers left to accept writes, unless a run is active. It doesn't rely on
+ * etcd's status, because k3s exits without a quorum and its member stops responding. An unreachable host
+ * isn't necessarily down, so at least one online server must be unable to vote.
  */
 export const findLostQuorum = (world: World, cluster: ClusterRow, now: number): readonly Finding[] => {
   const {

@@ -15,7 +15,7 @@ type About = {
   readonly now: number
 }
 
-/** The hosts of a cluster as the API shows them at a moment (ms), servers first. */
+/** Builds the API view of a cluster's hosts as of `now` (ms), servers first. */
 export const showMembers = (about: About): Member[] =>
   Object.entries(about.cluster.settled.roles)
     .map(([id, role]) => showMember(about, id as HostId, role))

@@ -6,15 +6,15 @@ import { policyFailure } from '../world/tasks.ts'
 import { ownOf } from '../world/view.ts'
 import type { World } from '../world/world.ts'
 
-/** The hosts that the last run of a cluster has ended without. */
+/** Returns the hosts that a cluster's last run skipped. */
 export const missedBy = ({ runs, hosts }: World, cluster: string): readonly HostRow[] => {
   const run = runs.get(cluster)
   return run === undefined ? [] : leftBy(run).flatMap((id) => hosts.get(id) ?? [])
 }
 
 /**
- * A finding for each host that was silent when its turn came, and for one that is back but needs a person to
- * get what it missed.
+ * Reports each host that the last run skipped because it was unreachable. The finding needs attention if the
+ * host is back but can't catch up automatically.
  */
 export const findMissedTurns = (world: World, { name, spec }: ClusterRow): readonly Finding[] => {
   const blocked = policyFailure(world, 'catch-up', name)

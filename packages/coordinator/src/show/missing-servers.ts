@@ -5,8 +5,8 @@ import { awaitsWindow } from '../world/awaits-window.ts'
 import type { World } from '../world/world.ts'
 
 /**
- * A finding where fewer servers vote than the spec asks for and nothing is being done about it. Silent isn't
- * down: a member counts as missing only where the others say which of them they reach.
+ * Reports fewer healthy voters than the spec requires, unless a run is in progress. An unreachable host isn't
+ * necessarily down, so at least one member must report which peers it reaches.
  */
 export const findMissingServers = (
   { runs, plans }: Pick<World, 'runs' | 'plans'>,

@@ -12,7 +12,7 @@ const cluster = { name: 'home', settled: { roles: { [ONE]: 'server' } } } as unk
 type Run = Pick<RunRow, 'state' | 'endedAt'>
 type Given = { readonly isOfOtherCa?: true; readonly run?: Run }
 
-/** What is said of a server that was looked at at 100. */
+/** Returns the findings for a server whose inventory was taken at time 100. */
 const found = ({ isOfOtherCa, run }: Given): unknown => {
   const world = emptyWorld()
   const inventory = { sections: { state: { certificates: { isOfOtherCa } } }, seenAt: { state: 100 } }

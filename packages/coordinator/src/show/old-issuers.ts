@@ -4,8 +4,8 @@ import type { ClusterRow } from '../store/clusters.ts'
 import { membersOf, type World } from '../world/world.ts'
 
 /**
- * A finding where servers still show clients a certificate of the CA before. While new ones are handed out
- * that is so for a while, so only what was seen after the last run counts.
+ * Reports servers that still serve a certificate from the previous CA. That is normal for a while during a
+ * rotation, so only reports from after the last run count.
  */
 export const findOldIssuers = (
   world: World,

@@ -9,13 +9,16 @@ import { readRun } from '../store/runs.ts'
 import { nameOf } from '../world/name-of.ts'
 import { isOutOfDate } from '../world/plan-base.ts'
 
-/** What so many plans change is remembered. */
+/** The change summaries of at most this many plans are cached. */
 const MOST = 1_000
 
 const requestsOf = async ({ db }: Context, { requests }: Forecast): Promise<readonly RequestRow[]> =>
   (await Promise.all(requests.map((id) => readRequest(db, id)))).filter((row) => row !== null)
 
-/** The cluster as a plan found it: as it is, or as the plan that was approved before this one left it. */
+/**
+ * Returns the cluster that a plan started from: the current one if the plan isn't approved, otherwise the
+ * result of the previously approved plan.
+ */
 const foundBy = async (
   context: Context,
   { cluster, cluster_uid: uid, approved_at: before }: ForecastRow,
@@ -31,7 +34,7 @@ const foundBy = async (
   return isGone ? null : content
 }
 
-/** What a plan changes. */
+/** Summarises what a plan changes. The result is cached. */
 export const changeOf = async (context: Context, row: ForecastRow): Promise<PlanChange> => {
   const { world } = context
   const { changes } = world.known
@@ -57,7 +60,7 @@ const stateOf = async (
   return newest === row.id && !isOutOfDate(world, row) ? 'waiting' : 'overtaken'
 }
 
-/** A plan without its steps, and what became of it. */
+/** Builds a plan's outline: its summary, state and run, without the steps. */
 export const showOutline = async (context: Context, row: ForecastRow): Promise<Outline> => {
   const { db } = context
   const { isFatal: _isFatal, ...change } = await changeOf(context, row)

@@ -16,7 +16,7 @@ const firewall = {
   expose: [{ ports: ['ingress' as const], to: 'anyone' as const }],
 }
 
-/** What is shown of two hosts, of which the first alone has its rules in force. */
+/** Builds the ports view for two hosts, of which only the first has its rules in force. */
 const show = (spec: ReturnType<typeof buildSpec>, from?: string) => {
   const { settled } = buildInput({ hosts, spec }).input
   const world = emptyWorld()

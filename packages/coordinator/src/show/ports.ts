@@ -25,14 +25,14 @@ type Shown = PortsShown['openings'][number]
 const idsOf = ({ settled }: ClusterRow, role?: Role): readonly HostId[] =>
   (Object.keys(settled.roles) as HostId[]).filter((id) => role === undefined || settled.roles[id] === role)
 
-/** True where a host keeps the very rules that spec and members give it. */
+/** Returns true if a host's active firewall rules are exactly those derived from the spec and members. */
 const isInForce = (world: World, cluster: ClusterRow, id: HostId): boolean => {
   const host = world.hosts.get(id)
   const active = host === undefined ? null : ownOf(host).own.firewall.active
   return active !== null && active.rules === desiredFirewall(cluster, id)?.rules
 }
 
-/** The rules that spec and members give a host, and whether it keeps them. */
+/** Builds the view of a host's desired firewall rules, and whether they are in force. */
 export const showRules = (world: World, { id, facts }: HostRow): RouteAnswer<'host.rules'> => {
   const cluster = clusterOf(world, id)
   return {
@@ -46,7 +46,7 @@ const sameText = ({ from, proto, ports, why }: Opening): string => JSON.stringif
 
 type OfRole = Exclude<Shown['on'], 'one'>
 
-/** What is open on servers and agents alike is one line. */
+/** Groups openings by role. One that servers and agents share is listed once, for `all`. */
 const byRole = (cluster: ClusterRow): readonly (readonly [OfRole, Opening])[] => {
   const servers = openingsOf(cluster.spec, 'server')
   const agents = idsOf(cluster, 'agent').length > 0 ? openingsOf(cluster.spec, 'agent') : servers
@@ -72,7 +72,7 @@ const whoIs = ({ spec, settled }: ClusterRow, address: string): readonly Source[
   return SOURCES.filter((source) => is[source])
 }
 
-/** Openings of whole roles, then those of single hosts, each with the hosts that it is on. */
+/** Lists the openings for whole roles, then those for single hosts, each with the hosts it applies to. */
 const openingsIn = (
   world: World,
   cluster: ClusterRow,
@@ -96,7 +96,9 @@ const openingsIn = (
   ]
 }
 
-/** On how many of the paths to these hosts the ports were reached; nothing where none of them was tried. */
+/**
+ * Counts the network check paths to these hosts on which the ports were reached. Omitted if none was tested.
+ */
 const measuredOf = (
   paths: readonly NetworkPath[],
   { from, proto, ports, why }: Opening,
@@ -120,8 +122,8 @@ const hasOutside = ({ spec, settled }: ClusterRow): boolean =>
   Object.values(settled.firewall?.hosts ?? {}).some(({ outside }) => outside !== undefined)
 
 /**
- * Which ports of a cluster's hosts are open to whom, and what for; from one address alone where that is
- * asked.
+ * Builds the view of a cluster's open ports, with their allowed sources and purposes. With `from`, lists only
+ * the ports open to that address.
  */
 export const showPorts = (world: World, cluster: ClusterRow, from?: string): PortsShown => {
   const { spec } = cluster

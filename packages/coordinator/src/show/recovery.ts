@@ -31,7 +31,10 @@ const compare = (world: World, restore: RestoreRecord | null): Comparison => {
   }
 }
 
-/** The hold after a restore, with how the hosts differ from the backup. */
+/**
+ * Builds the recovery report after a database restore: whether automatic actions are paused, and how the
+ * hosts differ from the backup.
+ */
 export const showRecovery = ({ world, epoch }: Pick<Context, 'world' | 'epoch'>): Recovery => {
   const { restore } = world.recovery
   const { since = null, detectedBy = null, confirmed = null, epochSeen = 0 } = restore ?? {}

@@ -2,7 +2,7 @@ import { type Finding, say } from '@drover/protocol'
 import type { ClusterRow } from '../store/clusters.ts'
 import { membersOf, type World } from '../world/world.ts'
 
-/** A finding for each server of a cluster that refuses to copy its snapshots here. */
+/** Reports each server of a cluster that refuses to upload its snapshots to the coordinator. */
 export const findRefusedCopies = (world: World, { settled: { roles } }: ClusterRow): Finding[] =>
   membersOf(world, roles).flatMap(({ id, name }) => {
     const refusal = world.copyRefusals.get(id)

@@ -10,7 +10,7 @@ const askerOf = async ({ db }: Context, name: string): Promise<string | null> =>
     ? ((await readRequest(db, name.replace('manual', 'req')))?.askedBy ?? null)
     : null
 
-/** The snapshots that a restore could be asked for, each once, the newest first. */
+/** Lists a cluster's restore points, newest first, with one entry per snapshot wherever it is stored. */
 export const showRestorePoints = async (context: Context, cluster: ClusterRow): Promise<RestorePoint[]> => {
   const own = showSnapshots(context.world).filter((one) => one.cluster === cluster.name)
   const places = Map.groupBy(own, ({ name }) => name)

@@ -11,13 +11,13 @@ import { showSteps } from './steps.ts'
 import { showWait } from './wait.ts'
 import { wayBack } from './way-back.ts'
 
-/** A run as the API shows it: its orders with their newest progress, and what it waits for now. */
+/** Builds a run's API response: its orders with their latest progress, and its current waits. */
 export const showRun = async (context: Context, run: RunRow): Promise<RunShown> => {
   const steps = await showSteps(context, [run])
   return shown(context.world, await counted(context, run), steps.get(run.id) ?? [])
 }
 
-/** Runs as {@link showRun} does; others get their turn in between. */
+/** Like {@link runView} for many runs, yielding to the event loop in between. */
 export const showRuns = async (context: Context, runs: readonly RunRow[]): Promise<RunShown[]> => {
   const steps = await showSteps(context, runs)
   const all: Counted[] = []
@@ -27,7 +27,7 @@ export const showRuns = async (context: Context, runs: readonly RunRow[]): Promi
 
 type Counted = RunRow & { readonly planned: number }
 
-/** A run with how many steps its plan has: older versions didn't count them. */
+/** Adds the plan's step count to a run, because older versions didn't store it. */
 const counted = async ({ db }: Context, run: RunRow): Promise<Counted> => {
   if (run.planned !== undefined) return { ...run, planned: run.planned }
   const row = await readForecast(db, run.forecast)
@@ -35,8 +35,8 @@ const counted = async ({ db }: Context, run: RunRow): Promise<Counted> => {
 }
 
 /**
- * By its steps, which are the same object each time for a run that is over, and another one for any that may
- * still change.
+ * Caches run views by their orders array, which is the same object for a finished run and a new one for a run
+ * that may still change.
  */
 const SHOWN = new WeakMap<RunShown['orders'], RunShown>()
 
@@ -70,7 +70,7 @@ const show = (world: World, run: Counted, orders: RunShown['orders']): RunShown 
   }
 }
 
-/** What the drover command is asked, and has not answered: a question that was put again has another id. */
+/** Returns the probes that the CLI hasn't answered yet. A repeated probe request has a new ID. */
 const dialsOf = ({ trials }: World, cluster: string): DialShown[] =>
   [...trials].flatMap(([host, trial]) => {
     const asked = trial.cluster === cluster ? trial.asked.get('operator') : undefined

@@ -13,7 +13,7 @@ import type { World } from '../world/world.ts'
 import { nameOf } from '../world/name-of.ts'
 
 /**
- * What the servers of a cluster do by themselves, as they said last; the next planned time is after `now`
+ * Builds the view of the schedules that a cluster's servers last reported, each with its next run after `now`
  * (ms).
  */
 export const showSchedules = (world: World, cluster: ClusterRow, now: number): Cluster['schedules'] =>
@@ -34,7 +34,10 @@ export const showSchedules = (world: World, cluster: ClusterRow, now: number): C
     }))
   })
 
-/** So many texts and cron lines are remembered: a fleet has a few, and a host that lies could make up any. */
+/**
+ * Limits the cached schedule texts and cron expressions. A fleet has only a few, but a malicious host could
+ * send any number.
+ */
 const MOST = 1_000
 
 const remember = <T>(known: Map<string, T>, key: string, value: T): T => {
@@ -43,7 +46,7 @@ const remember = <T>(known: Map<string, T>, key: string, value: T): T => {
   return value
 }
 
-/** A text that a host made up shows as nothing. */
+/** Parses a host's reported schedules. Invalid text yields none. */
 const schedulesIn = ({ known }: World, text: string): readonly Schedule[] => {
   const before = known.schedules.get(text)
   if (before !== undefined) return before
@@ -52,7 +55,10 @@ const schedulesIn = ({ known }: World, text: string): readonly Schedule[] => {
   return remember(known.schedules, text, read.success ? read.data : [])
 }
 
-/** To make the clock of a time zone takes long: the next time is looked for again only when it has come. */
+/**
+ * Returns a schedule's next run time, cached until it has passed, because building a time zone's clock is
+ * slow.
+ */
 const nextOf = (
   { known }: World,
   { cron, timeZone }: Pick<Schedule, 'cron' | 'timeZone'>,

@@ -3,7 +3,7 @@ import { copyKey } from '../store/copies.ts'
 import { listedName } from '../world/find-copy.ts'
 import type { World } from '../world/world.ts'
 
-/** The snapshots that hosts have reported and the copies that are here, newest first. */
+/** Lists the snapshots that hosts have reported and the backups on the coordinator, newest first. */
 export const showSnapshots = (world: World): SnapshotShown[] => {
   const held = heldSnapshots(world)
   const seen = new Set(held.map(placeOf))
@@ -30,8 +30,8 @@ const earlierBackups = (world: World): readonly SnapshotShown[] =>
   }))
 
 /**
- * Hosts keep the snapshots of a deleted cluster. They are older than its successor, whose token doesn't open
- * them.
+ * Detects a snapshot left on a host by a deleted cluster: it predates the current cluster of that name, whose
+ * token can't decrypt it.
  */
 const isLeftOver = ({ clusters }: World, { cluster, opens, at }: SnapshotFact): boolean =>
   !opens && at < (clusters.get(cluster)?.createdAt ?? 0)

@@ -5,8 +5,8 @@ import { viewOf } from '../world/view.ts'
 import type { World } from '../world/world.ts'
 
 /**
- * A finding for each host that came back after a policy had it replaced, and whose volumes a person decides
- * on.
+ * Reports each host that came back after it was automatically replaced, and has volumes that the operator
+ * must decide about.
  */
 export const findSparedHosts = (
   world: World,

@@ -7,7 +7,10 @@ import type { ClusterRow } from '../store/clusters.ts'
 import { readNote } from '../store/forecast-notes.ts'
 import { type ForecastRow, readForecast, readForecastIds } from '../store/forecasts.ts'
 
-/** Rotations, restores and repairs are approved without a text: so far back one is looked for. */
+/**
+ * Rotations, restores and repairs are approved without a spec text, so this many approved plans are searched
+ * for one.
+ */
 const LAST = 20
 
 const madeFrom = (spec: ClusterSpec): SpecText => ({
@@ -16,13 +19,13 @@ const madeFrom = (spec: ClusterSpec): SpecText => ({
   isOriginal: false,
 })
 
-/** The spec of a plan as it was written, or else made from what is stored. */
+/** Returns a plan's spec as the user wrote it, or else generated from the stored spec. */
 export const showPlannedSpec = async ({ db }: Context, row: ForecastRow): Promise<SpecText> => {
   const { written } = await readNote(db, row.id)
   return written === null ? madeFrom(readContent(row).spec) : { ...written, isOriginal: true }
 }
 
-/** The same of a cluster: the text that was approved last, unless Drover has changed the spec since. */
+/** Returns a cluster's last approved spec text, or a generated one if Drover has changed the spec since. */
 export const showApprovedSpec = async ({ db }: Context, { name, spec }: ClusterRow): Promise<SpecText> => {
   for (const id of await readForecastIds(db, { cluster: name, isApproved: true, limit: LAST })) {
     const { written } = await readNote(db, id)

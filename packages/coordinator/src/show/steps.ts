@@ -11,12 +11,12 @@ import { describe } from './forecast.ts'
 
 type Steps = RunShown['orders']
 
-/** The steps of so many runs that are over are remembered: most of a long list. */
+/** The steps of this many finished runs are cached. Finished runs make up most of a long list. */
 const MOST = 1_000
-/** Of so many runs they are read at once; then others get their turn. */
+/** The steps of this many runs are read at once, before yielding to the event loop. */
 const PAGE = 25
 
-/** The steps of each of these runs as the API shows them; only those that may still change are read again. */
+/** Builds the API view of each run's steps. Only runs that may still change are reread from the database. */
 export const showSteps = async (
   { db, world }: Pick<Context, 'db' | 'world'>,
   runs: readonly RunRow[],
@@ -76,6 +76,9 @@ const plainSaid = (said: ReturnType<typeof describe>): OrderShown['does'] => ({
   args: { ...said.args },
 })
 
-/** What a step is to do is in its key; its bytes have beside it what was sealed for the host. */
+/**
+ * Reads a step's params from its action key, because the order's bytes also contain secrets encrypted for the
+ * host.
+ */
 const paramsOf = ({ actionKey }: OrderSeen): unknown =>
   JSON.parse(actionKey.slice(actionKey.indexOf('#') + 1))

@@ -2,7 +2,7 @@ import { addonName, type Finding, say } from '@drover/protocol'
 import type { ClusterRow } from '../store/clusters.ts'
 import { membersOf, type World } from '../world/world.ts'
 
-/** A finding for each chart that k3s can't install, as the server says that was heard of last. */
+/** Reports each Helm chart that k3s can't install, according to the newest server report. */
 export const findStuckCharts = (
   world: World,
   { name, settled: { roles } }: ClusterRow,
@@ -12,7 +12,7 @@ export const findStuckCharts = (
     return charts === undefined ? [] : [{ charts, at: seenAt['state'] ?? 0 }]
   })
   const [newest] = told.toSorted((a, b) => b.at - a.at)
-  // Those of add-ons are told with their reason.
+  // Skip the charts of add-ons, which get their own finding with a reason.
   const others = (newest?.charts ?? []).filter((chart) => !chart.startsWith(addonName('')))
   return others.map((chart) => ({
     level: 'asks',

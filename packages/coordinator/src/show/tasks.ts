@@ -2,10 +2,10 @@ import { type Finding, say, type TaskShown, type Time } from '@drover/protocol'
 import { POLICY_TASKS } from '../world/tasks.ts'
 import type { World } from '../world/world.ts'
 
-/** A failure that passes sooner than this isn't worth a line in `drover status`. */
+/** Failures shorter than this aren't reported in `drover status`. */
 const LASTING_MS = 300_000
 
-/** The background tasks with their last run and their errors. */
+/** Lists the background tasks with their last run and errors. */
 export const showTasks = ({ tasks }: World): TaskShown[] =>
   [...tasks].map(([name, { summary, everyMs, state, lastRun, lastError, failures }]) => ({
     name,
@@ -17,7 +17,10 @@ export const showTasks = ({ tasks }: World): TaskShown[] =>
     failures: [...failures].map(([cluster, failure]) => ({ cluster, ...failure })),
   }))
 
-/** A finding for each task that keeps failing. Policies are left out: their clusters have findings for that. */
+/**
+ * Reports each background task that keeps failing. Policy tasks are skipped, because their clusters get their
+ * own findings.
+ */
 export const findFailingTasks = (world: World, now: Time): Finding[] =>
   showTasks(world)
     .filter(({ name }) => !POLICY_TASKS.some((policy) => policy === name))

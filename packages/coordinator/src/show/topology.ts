@@ -19,7 +19,7 @@ type Place = Pick<Link, 'ip' | 'iface'>
 const MOST_REJECTED = 32
 const NO_NETWORK: NetworkSection = { nics: [], routes: [], defaultRoute: null }
 
-/** What the host says of an interface now. */
+/** Returns an interface's current details from the host's network inventory. */
 const interfaceOf = (
   { nics, routes }: NetworkSection,
   { ip, iface }: Place,
@@ -52,7 +52,7 @@ const rejectedOf = (
     .slice(0, MOST_REJECTED)
     .map(({ iface, ip, against }) => ({ iface, ip, why: render(against ?? say('unfit.second')) }))
 
-/** What was settled for each use, with the evidence. */
+/** Returns a host's resolved node and external addresses, with the reasons for choosing them. */
 const linksOf = ({ spec, settled }: ClusterRow, { id, name, inventory }: HostRow): Link[] =>
   (['node', 'external'] as const).flatMap((use) => {
     const place = settled[use]?.[id]
@@ -71,7 +71,7 @@ const linksOf = ({ spec, settled }: ClusterRow, { id, name, inventory }: HostRow
     ]
   })
 
-/** The hosts of a cluster in their networks, as approved. */
+/** Builds the view of a cluster's hosts and their networks, as approved. */
 export const showTopology = (world: World, cluster: ClusterRow): Topology => {
   const { spec, settled } = cluster
   const hosts = membersOf(world, settled.roles).map((host) => ({

@@ -13,7 +13,7 @@ const k3sOn = (host: HostRow): string | null => {
 
 type Group = { readonly version: string | null; readonly hosts: string[] }
 
-/** Hosts by what they run, the version of most hosts first. */
+/** Groups hosts by version, most common version first. */
 const groupsOf = (hosts: readonly HostRow[], versionOf: (host: HostRow) => string | null): Group[] =>
   [...Map.groupBy(hosts, versionOf)]
     .map(([version, all]) => ({ version, hosts: all.map(({ name }) => name).toSorted(byName) }))
@@ -53,7 +53,10 @@ const agentsOf = (
     newest: null,
   }))
 
-/** What runs where: the k3s and the Drover agents of each cluster, of free hosts, and the coordinator (`own`). */
+/**
+ * Lists the k3s and Drover agent versions of each cluster and of unassigned hosts, and the coordinator's
+ * version (`own`).
+ */
 export const showVersions = (world: World, about: About): VersionShown[] => {
   const free = [...world.hosts.values()].filter(({ id }) => clusterOf(world, id as HostId) === null)
   return [

@@ -5,7 +5,7 @@ import { showVip } from './vip.ts'
 
 const IDS = ['h-aaaaaaaaaaaaaaaa', 'h-bbbbbbbbbbbbbbbb'] as const
 
-/** What is shown at a moment (ms) of two servers that both said long ago, at 5, that they have the address. */
+/** Builds the view at `now` (ms) for two servers that both reported holding the virtual IP at time 5. */
 const show = (online: readonly boolean[], now: number) => {
   const world = emptyWorld()
   for (const [index, id] of IDS.entries()) {

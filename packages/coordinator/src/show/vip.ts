@@ -5,8 +5,8 @@ import { ownOf } from '../world/view.ts'
 import { isHeard, type World } from '../world/world.ts'
 
 /**
- * The address that the servers share, and who said not long before `now` (ms) that he has it; none in the
- * spec: nothing.
+ * Returns the virtual IP and the online hosts that recently reported holding it, as of `now` (ms). Empty if
+ * the spec has no virtual IP.
  */
 export const showVip = (world: World, { spec, settled }: ClusterRow, now: number): Pick<Cluster, 'vip'> => {
   if (spec.vip === undefined) return {}

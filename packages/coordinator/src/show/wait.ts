@@ -4,7 +4,7 @@ import type { FindingSchema } from '@drover/protocol'
 import { nameOf } from '../world/name-of.ts'
 import type { World } from '../world/world.ts'
 
-/** A wait as the API shows it. */
+/** Converts a wait to its API response, replacing host IDs with names. */
 export const showWait = (world: World, wait: Wait, since: number | null): WaitShown => ({
   key: wait.key,
   reason: { ...wait.reason, args: { ...wait.reason.args } },
@@ -15,7 +15,7 @@ export const showWait = (world: World, wait: Wait, since: number | null): WaitSh
   since,
 })
 
-/** A finding as the API shows it. */
+/** Converts a finding to its API response, replacing host IDs with names. */
 export const showFinding = (world: World, finding: Finding): z.infer<typeof FindingSchema> => ({
   level: finding.level,
   said: { ...finding.said, args: { ...finding.said.args } },

@@ -10,15 +10,15 @@ import { wayBack } from './way-back.ts'
 const NEW = 'v1.36.2+k3s1'
 
 type Story = {
-  /** What the snapshot was taken by. */
+  /** The k3s version that took the snapshot. */
   readonly have: string
   readonly state?: RunRow['state']['kind']
-  /** What each of two hosts runs. */
+  /** The k3s version that each of the two hosts runs. */
   readonly runs?: readonly [string, string]
   readonly startedAt?: number
 }
 
-/** What is said of the way back while a run stands somewhere. */
+/** Returns the rollback hint for a run in the given state. */
 const told = ({ have, state = 'asking', runs = [NEW, have], startedAt = 5 }: Story): string | null => {
   const world = emptyWorld()
   const roles: Record<string, 'server' | 'agent'> = { 'h-one': 'server', 'h-two': 'agent' }

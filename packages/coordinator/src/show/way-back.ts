@@ -6,7 +6,7 @@ import type { RunRow } from '../store/runs.ts'
 import { toldSnapshots } from '../world/told-snapshots.ts'
 import type { World } from '../world/world.ts'
 
-/** True where some hosts run the release of the spec, and others do not. */
+/** Returns true if some hosts run the spec's k3s release and others don't. */
 const isHalfWay = ({ hosts }: Pick<World, 'hosts'>, { spec, settled }: ClusterRow): boolean => {
   const all = (Object.keys(settled.roles) as HostId[]).flatMap(
     (id) => hosts.get(id)?.facts?.value.facts.k3s ?? [],
@@ -16,8 +16,8 @@ const isHalfWay = ({ hosts }: Pick<World, 'hosts'>, { spec, settled }: ClusterRo
 }
 
 /**
- * How a cluster goes back to the k3s before, where its run has stopped in the middle of an upgrade, as the
- * snapshot says that was taken first; null: there is nothing to go back from.
+ * Explains how to roll back to the previous k3s version when a run has stopped during an upgrade, based on
+ * the pre-upgrade snapshot. Returns null if there is nothing to roll back.
  */
 export const wayBack = (world: Pick<World, 'hosts' | 'clusters'>, run: RunRow): Said | null => {
   const cluster = world.clusters.get(run.cluster)

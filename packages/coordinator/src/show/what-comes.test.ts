@@ -14,14 +14,14 @@ const [ONE, TWO] = ['h-aaaaaaaaaaaaaaaa', 'h-bbbbbbbbbbbbbbbb'] as [HostId, Host
 
 type Given = {
   readonly snapshots?: false
-  /** Good snapshots of the server, each with a backup, in hours before noon. */
+  /** The ages in hours of the server's good snapshots, each of which has a backup. */
   readonly taken?: readonly number[]
-  /** Days that certificates have left, by host, and the CA. */
+  /** The days until each host's certificates expire. `authority` is the same for the CA. */
   readonly left?: Readonly<Record<HostId, number>>
   readonly authority?: number
   readonly run?: Partial<RunRow>
   readonly version?: string
-  /** What the disk of the agent had left on the last days, in MB. */
+  /** The agent's free disk space on each of the last days, in MB. */
   readonly free?: readonly number[]
   readonly etcd?: Partial<EtcdShown>
 }
@@ -67,7 +67,7 @@ const worldOf = (
   return world
 }
 
-/** What is said of a cluster of one server and one agent at noon. */
+/** Returns the findings at noon for a cluster of one server and one agent. */
 const found = (given: Given): readonly (readonly [string, object])[] => {
   const cluster = {
     name: 'home',
@@ -125,14 +125,14 @@ it('a disk that fills up is named with the day, by its host', () => {
 
 describe('snapshots', () => {
   it('are late two hours after the schedule planned one', () => {
-    // One of 05:30: the next was planned for 06:00.
+    // The newest snapshot is from 05:30, and the next was scheduled for 06:00.
     expect(found({ taken: [30, 6.5] })).toEqual([
       [
         'asks finding.snapshot-late',
         { cluster: 'home', since: '2026-11-21T05:30Z', planned: '2026-11-21T06:00Z' },
       ],
     ])
-    expect(found({ taken: [5.5] })).toEqual([]) // planned for now
+    expect(found({ taken: [5.5] })).toEqual([]) // With a snapshot from 06:30, the next one is scheduled for right now.
     expect(found({ taken: [] })[0]?.[1]).toMatchObject({ since: '2026-11-19T12:00Z' })
   })
 

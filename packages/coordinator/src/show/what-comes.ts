@@ -25,7 +25,7 @@ import { findStuckCharts } from './stuck-charts.ts'
 
 type Shown = Pick<Cluster, 'schedules' | 'etcd'> & { readonly now: number }
 
-/** A failed snapshot is only a note until the cluster's newest one is late. */
+/** A failed snapshot job is only a note until the cluster's newest snapshot is overdue. */
 const findSnapshotProblems = (
   world: World,
   cluster: ClusterRow,
@@ -38,8 +38,9 @@ const findSnapshotProblems = (
 }
 
 /**
- * What a cluster will need before long, although it runs, at a moment (ms). Nothing is said twice: a snapshot
- * that failed and a server that can't be replaced are named with their reasons.
+ * Runs the health checks of a cluster as of `now` (ms), and returns its current and upcoming problems.
+ * Nothing is reported twice: a failed snapshot or blocked repair, with its reason, replaces the more general
+ * finding.
  */
 export const findWhatComes = (
   world: World,
