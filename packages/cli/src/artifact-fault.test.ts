@@ -27,7 +27,7 @@ const images = (name: string, head: Uint8Array): ArtifactFile => ({
   head,
 })
 
-it('a whole program of the right machine, and a script, may be k3s', () => {
+it('accepts a complete binary of the right architecture, or a script, as k3s', () => {
   expect(artifactFault(own())).toBeNull()
   expect(artifactFault({ ...own(), head: text('#!/bin/sh\n'), size: 10 })).toBeNull()
 })
@@ -40,9 +40,9 @@ it.each<[string, Partial<ArtifactFile>, RegExp]>([
   ['the first part of a program', { size: 100_000 }, /incomplete/],
   ['less than a header', { head: own().head.subarray(0, 20), size: 20 }, /incomplete/],
   ['a machine that k3s is not made for', { head: own().head.with(18, 0x08) }, /neither amd64 nor arm64/],
-])('%s is not k3s', (_name, patch, fault) => expect(artifactFault({ ...own(), ...patch })).toMatch(fault))
+])('rejects %s as a k3s binary', (_name, patch, fault) => expect(artifactFault({ ...own(), ...patch })).toMatch(fault))
 
-it('images come in archives whose names k3s knows', () => {
+it('accepts images only in an archive with an extension that k3s recognises', () => {
   const tar = new Uint8Array(512)
   tar.set(text('ustar'), 257)
   expect(artifactFault(images('a.tar', tar))).toBeNull()

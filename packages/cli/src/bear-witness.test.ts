@@ -9,7 +9,7 @@ const HOST = 'h-aaaaaaaaaaaaaaaa' as RunShown['dials'][number]['host']
 const asked: RunShown = { ...RUN, dials: [{ id: 'q-1', host: HOST, ip: '10.0.0.11', ports: [22, 6443] }] }
 const TOLD = `POST /api/v1/runs/${RUN.id}/dialled`
 
-test('what a run asks is dialled once and told', async () => {
+test('runs each probe that a run requests once and reports the result', async () => {
   const io = createFakeIo({
     answers: { [TOLD]: asked },
     dial: async ({ port }) =>
@@ -32,7 +32,7 @@ test('what a run asks is dialled once and told', async () => {
   expect(io.sent).toHaveLength(2)
 })
 
-test('whoever follows a run bears witness, and goes on where that cannot be told', async () => {
+test('runs probes while following a run, and keeps following when reporting them fails', async () => {
   const read = `GET /api/v1/runs/${RUN.id}`
   const io = createFakeIo({ answers: { [TOLD]: new Error('away'), [read]: inTurn(asked, DONE) } })
   expect(await follow(io, RUN.id, FORECAST)).toMatchObject({ state: 'done' })

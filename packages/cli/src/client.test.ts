@@ -71,8 +71,8 @@ const ask = async (handler: RequestListener, profile = world.profile): Promise<C
   return failed
 }
 
-describe('the client', () => {
-  it('gives the answer of the coordinator that its profile pins', async () => {
+describe('API client', () => {
+  it('returns the response of the coordinator pinned in the profile', async () => {
     world.handler = (_request, reply) => reply.end(GOOD)
     expect(await createClient(world.profile, patience).call('token.revoke', { params: { id: 'a' } })).toEqual(
       { revoked: 'a' },
@@ -80,7 +80,7 @@ describe('the client', () => {
     expect(world.asked.at(-1)).toBe('DELETE /api/v1/tokens/a Bearer drvp1_secret')
   })
 
-  it('names its API level, and accepts what a newer coordinator adds', async () => {
+  it('sends its API level and accepts fields and codes from a newer coordinator', async () => {
     world.handler = ({ headers }, reply) =>
       reply.end(JSON.stringify({ revoked: 'a', level: headers['drover-api-level'] }))
     const answer = await createClient(world.profile, patience).call('token.revoke', { params: { id: 'a' } })
@@ -90,7 +90,7 @@ describe('the client', () => {
     expect([refused.message, refused.remedy]).toEqual(['it is odd (token.odd)', 'Wait.'])
   })
 
-  it('goes through the proxy of its environment, and says how to do without', async () => {
+  it('uses the proxy from the environment and suggests NO_PROXY when the proxy refuses', async () => {
     const proxy = await startProxy({ login: 'anna:secret' })
     vi.stubEnv('https_proxy', proxy.url.replace('//', '//anna:secret@'))
     const named = { ...world.profile, url: world.profile.url.replace('127.0.0.1', 'coordinator.test') }
@@ -106,7 +106,7 @@ describe('the client', () => {
     await proxy.stop()
   })
 
-  it('says nothing at all to another one, not even its token', async () => {
+  it('sends nothing, not even the token, to a server with a different pin', async () => {
     const before = world.asked.length
     const error = await ask((_request, reply) => reply.end(GOOD), {
       ...world.profile,
@@ -141,7 +141,7 @@ describe('the client', () => {
     ],
     ['nothing', (request) => request.socket.destroy(), "can't reach"],
   ] satisfies [string, RequestListener, string][])(
-    'says what is wrong with %s',
+    'explains the failure when the response is %s',
     async (_what, handler, message) => {
       const error = await ask(handler)
       expect([error.exitCode, error.message]).toEqual([1, expect.stringContaining(message)])
@@ -161,7 +161,7 @@ describe('the client', () => {
     expect(error.message).toContain('64 MiB')
   })
 
-  it('follows no redirect, so that its token goes nowhere else', async () => {
+  it("doesn't follow redirects, so the token isn't sent elsewhere", async () => {
     const { port } = world.plain.address() as AddressInfo
     const error = await ask((_request, reply) => {
       reply.writeHead(302, { location: `http://127.0.0.1:${String(port)}/x` })
@@ -170,7 +170,7 @@ describe('the client', () => {
     expect([error.message, world.elsewhere]).toEqual([expect.stringContaining('302'), []])
   })
 
-  it('ends with 3 where a person has to decide, with 1 otherwise, and says what to do', async () => {
+  it('exits with 3 when the user must decide and 1 otherwise, and gives the remedy', async () => {
     const answerOf =
       (code: keyof typeof ERRORS) =>
       (_request: unknown, reply: { writeHead: (status: number) => void; end: (text: string) => void }) => {
@@ -195,13 +195,13 @@ describe('the client', () => {
     expect(found).toEqual(codes.map((code, index) => [code, index < 4 ? 3 : 1, true]))
   })
 
-  it('says where nobody listens', async () => {
+  it('reports the coordinator as unreachable when the connection is refused', async () => {
     expect((await ask(() => undefined, { ...world.profile, url: 'https://127.0.0.1:9' })).message).toContain(
       "can't reach the coordinator at https://127.0.0.1:9",
     )
   })
 
-  describe('that asks too often', () => {
+  describe('when rate limited', () => {
     const refusal = {
       code: 'request.rate',
       message: 'the limit is 30 plans a minute',
@@ -219,7 +219,7 @@ describe('the client', () => {
       }
     }
 
-    it('waits as long as it is told to, says so, and sends the same again', async () => {
+    it('waits for Retry-After, prints the delay and resends the request', async () => {
       waited.length = 0
       const before = world.asked.length
       world.handler = refuse(2, '4')
@@ -240,7 +240,7 @@ describe('the client', () => {
       { what: 'is not told how long', after: null, remedy: 'Wait.', waits: 0 },
       { what: 'is told something else', after: 'Wed, 21 Oct 2026 07:28:00 GMT', remedy: 'Wait.', waits: 0 },
       { what: 'is told so again and again', after: '60', remedy: 'Try again in 60 s.', waits: 3 },
-    ])('gives up where it $what, and says what to do', async ({ after, remedy, waits }) => {
+    ])('gives up with a remedy when the client $what', async ({ after, remedy, waits }) => {
       waited.length = 0
       const error = await ask(refuse(99, after))
       expect([error.exitCode, error.message, error.remedy]).toEqual([

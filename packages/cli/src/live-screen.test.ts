@@ -8,8 +8,8 @@ const drawn = (columns = 40, rows = 10) => {
   return { terminal, screen: createScreen(terminal) }
 }
 
-describe('a picture on a terminal', () => {
-  it('stands below what was there before, and changes in place', () => {
+describe('live screen', () => {
+  it('draws below earlier output and updates in place', () => {
     const { terminal, screen } = drawn()
     terminal.out('Approved.\n')
     screen.draw(['one  starting', 'two  waits'])
@@ -20,7 +20,7 @@ describe('a picture on a terminal', () => {
     expect(terminal.cursor()).toEqual({ row: 2, column: 0 })
   })
 
-  it('writes the rows that changed and no other, and nothing where none did', () => {
+  it('writes only the rows that changed', () => {
     const { terminal, screen } = drawn()
     screen.draw(['one  starting', 'two  waits'])
     const before = terminal.written.length
@@ -30,7 +30,7 @@ describe('a picture on a terminal', () => {
     expect(terminal.written.slice(before)).not.toContain('two')
   })
 
-  it('goes on in place where the terminal scrolls', () => {
+  it('keeps updating in place after the terminal scrolls', () => {
     const { terminal, screen } = drawn(40, 4)
     for (let line = 0; line < 6; line += 1) terminal.out(`line ${String(line)}\n`)
     screen.draw(['one', 'two'])
@@ -38,7 +38,7 @@ describe('a picture on a terminal', () => {
     expect(terminal.lines()).toEqual(['line 5', 'one', 'three'])
   })
 
-  it('is cut to the window, in both directions', () => {
+  it("truncates the output to the terminal's width and height", () => {
     const { terminal, screen } = drawn(12, 4)
     screen.draw(['a line that is far too long', 'two', 'three', 'four', 'five'])
     expect(terminal.lines()).toEqual(['a line tha…', 'two', '… 3 more l…'])
@@ -46,7 +46,7 @@ describe('a picture on a terminal', () => {
     expect(terminal.cursor()).toEqual({ row: 3, column: 0 })
   })
 
-  it('is drawn anew on a clear screen after a change of size', () => {
+  it('clears the screen and redraws after a resize', () => {
     const { terminal, screen } = drawn(40, 10)
     terminal.out('before\n')
     screen.draw(['a line of some length', 'two'])
@@ -55,13 +55,13 @@ describe('a picture on a terminal', () => {
     expect(terminal.lines()).toEqual(['a line of …', 'two'])
   })
 
-  it('has a size also where the terminal tells none', () => {
+  it('uses a default size when the terminal reports none', () => {
     const { terminal, screen } = drawn(0, 0)
     screen.draw(['x'.repeat(100)])
     expect(terminal.written).toContain(`${'x'.repeat(78)}…`)
   })
 
-  it('takes the size of a real terminal, also after that has changed', () => {
+  it('uses the size of a real terminal, before and after a resize', () => {
     const screen = JSON.stringify(new URL('live-screen.ts', import.meta.url).href)
     const io =
       'const tty = process.stdout; const io = { out: (text) => tty.write(text), get columns() { return tty.columns }, get rows() { return tty.rows } };'

@@ -7,8 +7,8 @@ import { describe, expect, it } from 'vitest'
 
 const main = fileURLToPath(new URL('./main.ts', import.meta.url))
 
-describe('the program as a process', () => {
-  it('ends quietly with 141 where nobody reads what it says', async () => {
+describe('CLI process', () => {
+  it('exits quietly with 141 when its output pipe is closed', async () => {
     const child = spawn(process.execPath, [main, '--help'], { stdio: ['ignore', 'pipe', 'pipe'] })
     child.stdout.destroy()
     let said = ''
@@ -17,7 +17,7 @@ describe('the program as a process', () => {
     expect([[0, 141].includes(Number(code)), said]).toEqual([true, ''])
   })
 
-  it('reads no configuration, environment file or module of the folder that it runs in', () => {
+  it('reads no config file, .env file or module from the working directory', () => {
     const folder = mkdtempSync(join(tmpdir(), 'drover-cwd-'))
     writeFileSync(join(folder, 'drover.config.js'), 'throw new Error("read")')
     writeFileSync(join(folder, '.env'), 'DROVER_PROFILE=/etc/shadow\n')
@@ -38,7 +38,7 @@ describe('the program as a process', () => {
     rmSync(folder, { recursive: true })
   })
 
-  it('says that standard input is empty where it is closed', () => {
+  it('reports empty input when standard input is closed', () => {
     const done = spawnSync(process.execPath, [main, 'plan', '-f', '-'], {
       stdio: ['ignore', 'pipe', 'pipe'],
       encoding: 'utf8',
@@ -46,7 +46,7 @@ describe('the program as a process', () => {
     expect([done.status, done.stderr]).toEqual([2, expect.stringContaining('standard input is empty')])
   })
 
-  it('takes at most 1 MiB from standard input', () => {
+  it('reads at most 1 MiB from standard input', () => {
     const done = spawnSync(process.execPath, [main, 'plan', '-f', '-'], {
       input: `cluster: home\n#${'a'.repeat(2_000_000)}`,
       encoding: 'utf8',
@@ -54,7 +54,7 @@ describe('the program as a process', () => {
     expect([done.status, done.stderr]).toEqual([2, expect.stringContaining('1 MiB')])
   })
 
-  it('breaks off at a question on Ctrl-C or Ctrl-D, with nothing done', () => {
+  it('aborts without changes on Ctrl-C or Ctrl-D at a prompt', () => {
     for (const key of ['\u0003', '\u0004']) {
       const script = `import pty, os, sys, time
 pid, fd = pty.fork()

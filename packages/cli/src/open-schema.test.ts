@@ -20,7 +20,7 @@ const RUN = {
   priority: 1,
 }
 
-it('an answer with unknown fields, states and codes is accepted, and its text is shown', () => {
+it("accepts a response with unknown fields, states and codes, and prints the coordinator's text", () => {
   const run = openSchema(RunSchema).parse(RUN)
   expect(run).toEqual(RUN)
   expect(run.said && [render(run.said), nextStep(run.said)]).toEqual(['a comet is near one', 'duck'])
@@ -28,13 +28,13 @@ it('an answer with unknown fields, states and codes is accepted, and its text is
   expect(openSchema(ProblemSchema).parse(problem)).toEqual(problem)
 })
 
-it('a message with a known code is as it was before answers had texts', () => {
+it("drops the coordinator's text from a message with a known code", () => {
   const said = { code: 'host.online', args: { host: 'one' } }
   const finding = { level: 'note', said: { ...said, text: 'one is here' }, on: [] }
   expect(openSchema(FindingSchema).parse(finding).said).toEqual(said)
 })
 
-it('messages with an unknown code are not merged into one that loses a text', () => {
+it("doesn't merge messages with an unknown code, so no text is lost", () => {
   const both = [NEW, { ...NEW, args: { host: 'two' }, text: 'a comet is near two' }] as unknown as Said[]
   expect(groupAlike(both, (said) => ({ said, on: [] })).map(renderAlike)).toEqual([
     'a comet is near one',
@@ -43,6 +43,6 @@ it('messages with an unknown code are not merged into one that loses a text', ()
 })
 
 it.each([{ state: 7 }, { state: '\u001B[2J' }, { orders: null }, { id: 'other' }])(
-  'an answer with %j is refused',
+  'rejects a response with %j',
   (change) => expect(openSchema(RunSchema).safeParse({ ...RUN, ...change }).success).toBe(false),
 )

@@ -32,7 +32,7 @@ it.each([
   ['unset', undefined],
   ['empty', ''],
   ['a folder that is not there', '/nonexistent'],
-])("is in the user's own home where HOME is %s", (_what, home) => {
+])('puts the profile in the passwd home directory when HOME is %s', (_what, home) => {
   for (const name of ['DROVER_PROFILE', 'XDG_CONFIG_HOME']) vi.stubEnv(name, '')
   vi.stubEnv('HOME', home)
   expect(profilePath()).toBe(join(userInfo().homedir, '.config/drover/profile.json'))
@@ -41,20 +41,20 @@ it.each([
   vi.unstubAllEnvs()
 })
 
-describe('the profile', () => {
-  it('has only the fields that every released CLI accepts, and keeps the epoch beside it', () => {
+describe('profile', () => {
+  it('contains only fields that every released CLI accepts, with the epoch in a separate file', () => {
     writeProfile({ ...PROFILE, epoch: 7 }, world.path)
     expect(JSON.parse(readFileSync(world.path, 'utf8'))).toEqual(PROFILE)
     expect(readProfile(world.path)).toEqual({ ...PROFILE, epoch: 7 })
   })
 
-  it.each([{ epoch: 9 }, { key: 'drvk1_other' }])('counts as an older CLI rewrote it, with %j', (change) => {
+  it.each([{ epoch: 9 }, { key: 'drvk1_other' }])('uses the values that an older CLI wrote: %j', (change) => {
     writeProfile({ ...PROFILE, epoch: 7 }, world.path)
     writeFileSync(world.path, JSON.stringify({ ...PROFILE, ...change }))
     expect(readProfile(world.path)).toEqual({ ...PROFILE, ...change })
   })
 
-  it('is written for its owner alone, and read back', () => {
+  it('is written with owner-only permissions and can be read back', () => {
     writeProfile(PROFILE, world.path)
     expect([
       readProfile(world.path),
@@ -63,14 +63,14 @@ describe('the profile', () => {
     ]).toEqual([PROFILE, 0o600, 0o700])
   })
 
-  it('is always one of those that were written, and leaves nothing beside it', () => {
+  it('holds the last write and leaves no temporary files', () => {
     const other = { ...PROFILE, token: 'drvp1_b' }
     for (let count = 0; count < 20; count += 1) writeProfile(count % 2 === 0 ? PROFILE : other, world.path)
     expect(readProfile(world.path)).toEqual(other)
     expect(readdirSync(join(world.folder, 'drover'))).toEqual(['profile.json'])
   })
 
-  it('is refused where others can read or replace it', () => {
+  it('is rejected when other users can read or replace it', () => {
     writeProfile(PROFILE, world.path)
     for (const mode of [0o644, 0o640, 0o602]) {
       chmodSync(world.path, mode)
@@ -88,7 +88,7 @@ describe('the profile', () => {
     ['of plain http', JSON.stringify({ ...PROFILE, url: 'http://10.0.0.1' })],
     ['with a join token', JSON.stringify({ ...PROFILE, token: 'drvj1_a' })],
     ['empty', ''],
-  ])('%s is refused, with what to do, and without its token', (_what, text) => {
+  ])('rejects a profile (%s) with a remedy and without printing the token', (_what, text) => {
     mkdirSync(join(world.folder, 'drover'), { mode: 0o700 })
     writeFileSync(world.path, text, { mode: 0o600 })
     const read = (): unknown => readProfile(world.path)
@@ -96,7 +96,7 @@ describe('the profile', () => {
     expect(read).not.toThrow('drvp1_a')
   })
 
-  it('says where it looked for one, and why it cannot be written', () => {
+  it("reports the path of a missing profile, and why one can't be written", () => {
     expect(() => readProfile(world.path)).toThrow(`no profile at ${world.path}`)
     writeFileSync(join(world.folder, 'drover'), 'a file where the folder should be')
     expect(() => writeProfile(PROFILE, world.path)).toThrow("can't write the profile")

@@ -27,7 +27,7 @@ const file = (name: string): string => (name.startsWith('/') ? name : join(world
 
 const HOSTILE = ['--all', '$(reboot)', '`id`', ';rm -rf /', 'a\nb', 'A', '..', 'a'.repeat(100), '']
 
-describe('what is not a command line of ours ends with 2, on standard error, and nothing is asked', () => {
+describe('an invalid command line exits with 2, prints to standard error and sends no request', () => {
   const cases: readonly (readonly string[])[] = [
     [],
     ['gett'],
@@ -121,14 +121,14 @@ describe('what is not a command line of ours ends with 2, on standard error, and
   )
 
   it.each(['nothing.yaml', '/', '/dev/zero', 'fifo.yaml', 'loop.yaml', 'large.yaml', 'empty.yaml', '-'])(
-    'a spec that is %s',
+    'rejects %s as the spec file',
     async (name) => {
       const { code, sent } = await run(['plan', '-f', name === '-' ? name : file(name)])
       expect([code, sent]).toEqual([2, []])
     },
   )
 
-  it('a token among the arguments, which is not repeated', async () => {
+  it('rejects a token in the arguments without echoing it', async () => {
     const secret = `drvp1_${'a'.repeat(10)}_${'b'.repeat(52)}_cccc`
     for (const argv of [
       ['login', '--token', secret],
@@ -140,14 +140,14 @@ describe('what is not a command line of ours ends with 2, on standard error, and
     }
   })
 
-  it('suggests what was meant', async () => {
+  it('suggests the closest command or option for a typo', async () => {
     expect((await run(['gett'])).said.err).toContain('Did you mean get?')
     expect((await run(['get', 'hosts', '--outptu', 'json'])).said.err).toContain('--output')
   })
 })
 
 describe('help', () => {
-  it('is there for every command, and ends with 0', async () => {
+  it('every command prints its help and exits with 0', async () => {
     for (const command of ['', ...buildProgram(createFakeIo()).commands.map((one) => one.name())]) {
       const { code, said, sent } = await run([...(command === '' ? [] : [command]), '--help'])
       expect({ command, code, sent, usage: said.out.startsWith('Usage: drover') }).toEqual({

@@ -6,6 +6,6 @@ it.each([
   ['with curly quotes', '{“url”:“https://a:1”,“n”:1}'],
   ['with spaces that do not break', '{"url":\u00A0"https://a:1",\u00A0"n":1}'],
   ['broken by a mail', '{"url":"https:\n//a:1","n"\r\n:1}'],
-])('reads JSON %s', (_how, text) => expect(readJson(text)).toEqual({ url: 'https://a:1', n: 1 }))
+])('parses JSON %s', (_how, text) => expect(readJson(text)).toEqual({ url: 'https://a:1', n: 1 }))
 
-it('reads no other text', () => expect(readJson('url: a')).toBeNull())
+it("returns null for text that isn't JSON", () => expect(readJson('url: a')).toBeNull())

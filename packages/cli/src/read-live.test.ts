@@ -14,7 +14,7 @@ const answers = {
 }
 const WELL = 'All is well: home can lose 1 of its 3 servers.'
 
-it('status begins with the sentence, and has it in JSON', async () => {
+it('status prints the health summary first and includes it in JSON', async () => {
   const [text, json] = [createFakeIo({ answers }), createFakeIo({ answers })]
   await runCli(['status', 'home'], text)
   await runCli(['status', 'home', '-o', 'json'], json)
@@ -22,7 +22,7 @@ it('status begins with the sentence, and has it in JSON', async () => {
   expect(JSON.parse(json.said.out)).toMatchObject([{ ...CLUSTER, answer: { sentence: WELL, mark: 'well' } }])
 })
 
-it('a watch follows the changes, and reads details only after one', async () => {
+it('status --watch follows overview changes and refetches details only after a change', async () => {
   const [io, stream] = [createFakeIo({ answers }), new PassThrough()]
   const client = { ...io.client(), open: async () => stream as unknown as IncomingMessage }
   let seconds = 0

@@ -33,7 +33,7 @@ const watched = async (
 }
 
 describe('status --watch in a pipe', () => {
-  it('prints a line for each change, with its time, and nothing for what only grows older', async () => {
+  it('prints a timestamped line per change, and nothing when only ages increase', async () => {
     const { out } = await watched(
       answers(
         [TWO, TWO, TWO, { ...TWO, waits: [] }],
@@ -63,12 +63,12 @@ describe('status --watch in a pipe', () => {
     `)
   })
 
-  it('says once that the coordinator is away, and goes on', async () => {
+  it('reports an unreachable coordinator once and keeps watching', async () => {
     const { out } = await watched(answers([TWO, away, away, TWO], [RUN]))
     expect(out.match(/can't reach the coordinator. Retrying every second/g)).toHaveLength(1)
   })
 
-  it('passes on no control character of a host', async () => {
+  it('strips control characters from text that a host sent', async () => {
     const run: RunShown = {
       ...RUN,
       orders: RUN.orders.map((order) => ({ ...order, detail: 'a\u001b[2Jb\nc' })),
@@ -91,7 +91,7 @@ describe('status --watch on a terminal', () => {
     return terminal.lines()
   }
 
-  it('draws hosts, members, the run and what may be lost over what was there before', async () => {
+  it('redraws hosts, etcd members, the run and the fault tolerance in place', async () => {
     expect((await picture(answers([TWO, TWO], [RUN]), { columns: 130, rows: 30 })).join('\n'))
       .toMatchInlineSnapshot(`
         "Cluster home   API up   https://10.0.0.11:6443
@@ -118,12 +118,12 @@ describe('status --watch on a terminal', () => {
     `)
   })
 
-  it('fits a window that is too small', async () => {
+  it('truncates the output to fit a small window', async () => {
     const lines = await picture(answers([TWO, TWO], [RUN]), { columns: 30, rows: 6 })
     expect([lines.length, Math.max(...lines.map((line) => line.length))]).toEqual([5, 29])
   })
 
-  it('keeps what it saw last while the coordinator is away', async () => {
+  it('keeps the last status on screen while the coordinator is unreachable', async () => {
     const lines = await picture(answers([TWO, away], [RUN]), { columns: 100, rows: 30 })
     expect(lines[0]).toMatch(/^can't reach the coordinator/)
     expect(lines.join('\n')).toContain('node-2')
@@ -131,7 +131,7 @@ describe('status --watch on a terminal', () => {
 })
 
 describe('status --watch -o json', () => {
-  it('is one document on a line for each change', async () => {
+  it('prints one JSON line per change', async () => {
     const later = { ...TWO, members: TWO.members.map((one) => ({ ...one, seenAt: 5 })) }
     const { out } = await watched(
       answers([TWO, later, { ...TWO, waits: [] }], [RUN, RUN, DONE]),

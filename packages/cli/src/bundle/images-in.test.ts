@@ -9,11 +9,11 @@ it.each([
   ['longhornio/engine:v1', 'docker.io/longhornio/engine:v1'],
   ['registry:5000/web', 'registry:5000/web:latest'],
   [`a.example/web:1${DIGEST}`, `a.example/web${DIGEST}`],
-])('%s is %s', (image, full) => {
+])('normalises %s to %s', (image, full) => {
   expect(fullName(image)).toBe(full)
 })
 
-it('finds the images of pods, and in a chart those that its operators start', () => {
+it('finds pod images, and in a chart also the images passed to operators', () => {
   const objects = `kind: Pod
 spec:
   initContainers: [{ image: "a.example/init:1" }]

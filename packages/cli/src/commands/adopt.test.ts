@@ -15,7 +15,7 @@ const APPROVE = `POST /api/v1/forecasts/${IDS.forecast}/approve`
 const SPEC = 'cluster: home\n# found\n'
 
 describe('adopt', () => {
-  it('keeps the spec of what runs, shows what would change, and asks', async () => {
+  it("saves the running cluster's spec, prints the plan and waits for approval", async () => {
     const file = join(world.folder, 'home.yaml')
     const { code, sent, bodies, said } = await run(['adopt', 'home', '--from', 'one,two', '-f', file], {
       answers: { [READ]: { spec: SPEC }, [PLAN]: FORECAST },
@@ -26,7 +26,7 @@ describe('adopt', () => {
     expect(said.out).toContain(`The spec of the cluster is now in ${file}.`)
   })
 
-  it('plans a file that is there, as a person has changed it', async () => {
+  it("plans the existing spec file, keeping the user's edits", async () => {
     const file = join(world.folder, 'mine.yaml')
     writeFileSync(file, 'cluster: home\n# mine\n')
     const { bodies, said } = await run(['adopt', 'home', '--from', 'one', '-f', file, '--yes'], {
@@ -41,13 +41,13 @@ describe('adopt', () => {
     expect(said.out).toContain('exists already, so this plans the spec in it')
   })
 
-  it('wants to know the hosts', async () => {
+  it('requires --from', async () => {
     expect((await run(['adopt', 'home'])).code).toBe(2)
   })
 })
 
 describe('release', () => {
-  it('shows what it does, and asks', async () => {
+  it('prints the plan and waits for approval', async () => {
     const line = 'POST /api/v1/clusters/home/deletion'
     const { code, sent, bodies } = await run(['release', 'cluster', 'home'], {
       answers: { [line]: FORECAST },
@@ -56,7 +56,7 @@ describe('release', () => {
     expect(bodies).toEqual([{ confirm: 'home', release: true }])
   })
 
-  it('leaves out hosts that are lost', async () => {
+  it('skips permanently lost hosts given with --without', async () => {
     const { bodies } = await run(['release', 'cluster', 'home', '--without', 'node-3'], {
       answers: { 'POST /api/v1/clusters/home/deletion': FORECAST },
     })

@@ -9,7 +9,7 @@ const answers = {
   [`PUT /api/v1/access/${ID}/api-level`]: { id: ID, name: 'anna', level: 1 },
 }
 
-it('drover api-level shows the default of the installation and those of tokens', async () => {
+it('drover api-level prints the default level and per-token levels', async () => {
   expect((await run(['api-level'], { answers })).said.out).toBe(
     `Clients that name no API level get level 2; the newest is 3.\nWith token ${ID} (anna) they get level 1.\n`,
   )
@@ -26,7 +26,7 @@ it.each([
 })
 
 it.each([[['0']], [['4']], [['default']], [['--for-token', ID]], [['1', '--for-token', 'anna']]])(
-  'drover api-level %j is refused before anything is sent',
+  'drover api-level %j is rejected without sending a request',
   async (words) => {
     const { code, bodies } = await run(['api-level', ...words], { answers })
     expect([code, bodies]).toEqual([2, []])

@@ -20,7 +20,7 @@ const APPROVE = `POST /api/v1/forecasts/${IDS.forecast}/approve`
 const READ = `GET /api/v1/runs/${IDS.run}`
 
 describe('plan and apply', () => {
-  it('show who becomes what, every step, unit and wait', async () => {
+  it("prints each host's role and the steps of the plan", async () => {
     const { code, said, bodies } = await run(['plan', '-f', file('spec.yaml')], {
       answers: { [PLAN]: FORECAST },
     })
@@ -39,7 +39,7 @@ describe('plan and apply', () => {
     `)
   })
 
-  it('show every reason, file, unit and wait of each host on request', async () => {
+  it('prints every reason, file, unit and wait per host with --steps', async () => {
     const { said } = await run(['plan', '-f', file('spec.yaml'), '--steps'], {
       answers: { [PLAN]: FORECAST },
     })
@@ -61,7 +61,7 @@ describe('plan and apply', () => {
     `)
   })
 
-  it('take a newer release only where that is asked for', async () => {
+  it('requests a newer k3s release only with --upgrade', async () => {
     const options = { answers: { [`${PLAN}?upgrade=yes`]: FORECAST, [PLAN]: FORECAST } }
     expect((await run(['plan', '-f', file('spec.yaml'), '--upgrade'], options)).sent).toEqual([
       `${PLAN}?upgrade=yes`,
@@ -69,7 +69,7 @@ describe('plan and apply', () => {
     expect((await run(['apply', '-f', file('spec.yaml')], options)).sent).toEqual([PLAN])
   })
 
-  it('ask, and end with 3 where nobody says yes', async () => {
+  it('prompts for approval and exits with 3 unless the user says yes', async () => {
     for (const typed of [null, '', 'n', 'yesterday']) {
       const { code, sent, said } = await run(['apply', '-f', file('spec.yaml')], {
         answers: { [PLAN]: FORECAST },
@@ -80,14 +80,14 @@ describe('plan and apply', () => {
     }
   })
 
-  it('approve the hash that was shown, and end without waiting in a pipe', async () => {
+  it("approves the hash of the printed plan, and doesn't wait for the run in a pipe", async () => {
     const { code, sent, bodies } = await run(['apply', '-f', file('spec.yaml'), '--yes'], {
       answers: { [PLAN]: FORECAST, [APPROVE]: RUN },
     })
     expect([code, sent, bodies.at(-1)]).toEqual([0, [PLAN, APPROVE], { hash: FORECAST.hash }])
   })
 
-  it('approve once: a forecast that became a run names it', async () => {
+  it('refuses to approve a plan twice and names its run', async () => {
     const { code, sent, said } = await run(['approve', IDS.forecast], {
       answers: { [`GET /api/v1/forecasts/${IDS.forecast}`]: { ...FORECAST, approvedAt: 1, run: IDS.run } },
     })
@@ -95,7 +95,7 @@ describe('plan and apply', () => {
     expect(said.err).toContain(IDS.run)
   })
 
-  it('let the coordinator judge a spec without a name that can be used', async () => {
+  it('leaves validation to the coordinator when the spec has no valid cluster name', async () => {
     const faults = [
       { path: 'cluster', line: 1, column: 1, value: 'Home!', reason: 'must be lower-case', nearest: null },
     ]
@@ -109,7 +109,7 @@ describe('plan and apply', () => {
     }
   })
 
-  it('ask where no step is left, but something else was approved before', async () => {
+  it('prompts for approval when a plan has no steps but replaces an earlier approval', async () => {
     const back = { ...FORECAST, quiet: false, phases: [] }
     const asked = await run(['apply', '-f', file('spec.yaml')], { answers: { [PLAN]: back } })
     expect([asked.code, asked.said.out]).toEqual([
@@ -121,7 +121,7 @@ describe('plan and apply', () => {
     ).toMatchObject({ code: 0, sent: [PLAN, APPROVE] })
   })
 
-  it('do not say that all is well where nothing could be planned', async () => {
+  it("doesn't print \"Nothing to do\" when errors prevented planning", async () => {
     const fatal = {
       ...FORECAST,
       quiet: true,
@@ -133,7 +133,7 @@ describe('plan and apply', () => {
     expect(said.out).toContain('There are no steps')
   })
 
-  it('change nothing where the forecast is fatal or there is nothing to do', async () => {
+  it('approves nothing when the plan has errors or no changes', async () => {
     const fatal = {
       ...FORECAST,
       findings: [{ level: 'fatal', said: { code: 'host.offline', args: { host: 'node-1' } }, on: [] }],
@@ -156,7 +156,7 @@ describe('following a run', () => {
       ...options,
     })
 
-  it('prints a plain line for each change in a pipe, and ends with 0', async () => {
+  it('prints one line per change in a pipe and exits with 0', async () => {
     const { code, said } = await follow([RUN, RUN, DONE])
     expect(code).toBe(0)
     expect(said.out.slice(said.out.indexOf('Approved'))).toMatchInlineSnapshot(`
@@ -171,7 +171,7 @@ describe('following a run', () => {
     `)
   })
 
-  it('names all hosts of which the same has become so in one line', async () => {
+  it('prints one line for all hosts with the same progress', async () => {
     const orders = ['node-7', 'node-8', 'node-9'].map((host, at) => ({
       ...RUN.orders[1],
       id: host,
@@ -185,7 +185,7 @@ describe('following a run', () => {
     ])
   })
 
-  it('draws over itself on a terminal, as wide as that is', async () => {
+  it('redraws in place on a terminal, within its width', async () => {
     const { said } = await follow([RUN, DONE], { isTerminal: true, columns: 40 })
     const picture = said.out.slice(said.out.indexOf('Approved'))
     expect(picture.match(/\u001b\[\d+A/g)).toHaveLength(1)
@@ -200,14 +200,14 @@ describe('following a run', () => {
     expect((await follow([RUN, DONE], { isTerminal: true, columns: 1 })).code).toBe(0)
   })
 
-  it('ends with 3 where the run asks, and with 1 where it failed', async () => {
+  it('exits with 3 when the run needs attention, and with 1 when it failed', async () => {
     const asks = await follow([RUN, ASKING])
     expect([asks.code, asks.said.err]).toEqual([3, expect.stringContaining(`drover retry ${IDS.run}`)])
     expect((await follow([{ ...ASKING, state: 'failed' }])).code).toBe(1)
     expect((await follow([{ ...RUN, state: 'cancelled' }])).code).toBe(1)
   })
 
-  it('goes on where the coordinator is away for a while, and gives up after two minutes', async () => {
+  it('keeps following through a short coordinator outage, and gives up after two minutes', async () => {
     const away = new CliError(1, "can't reach the coordinator")
     const back = await follow([RUN, away, away, DONE])
     expect([back.code, back.said.err]).toEqual([0, expect.stringContaining('the hosts carry on')])

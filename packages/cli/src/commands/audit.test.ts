@@ -53,9 +53,9 @@ it.each<[AuditEntry[], RegExp]>([
   [chain().slice(2), /^3 .*the lines before 3 are missing/],
   [chain().slice(0, 3), /^3 .*doesn't have the line of --head/],
   [chain('anna'), /^3 .*doesn't have the line of --head/],
-])('verify: %#', async (lines, words) => expect(await run(lines, 'audit', 'verify', ...HEAD)).toMatch(words))
+])('audit verify accepts an intact log and detects tampering (case %#)', async (lines, words) => expect(await run(lines, 'audit', 'verify', ...HEAD)).toMatch(words))
 
-it('holds the log against what hosts recorded, as far back as it is told to', async () => {
+it('compares the log with the heads that hosts recorded, as far back as --since', async () => {
   const heads = chain().map(({ seq, digest }) => ({ seq, digest, at: NOW - 2 * 86_400_000 }))
   site.witnesses = [
     { host: 'node-1', heads },
@@ -71,14 +71,14 @@ it('holds the log against what hosts recorded, as far back as it is told to', as
   )
 })
 
-it('verifies what it exports, wherever that begins', async () => {
+it("verifies an export that doesn't start at the first entry", async () => {
   const folder = mkdtempSync(`${tmpdir()}/drover-audit-`)
   onTestFinished(() => rmSync(folder, { recursive: true }))
   writeFileSync(`${folder}/log`, (await run(chain().slice(1), 'audit', 'export', '--since', '7d')).slice(2))
   expect(await run([], 'audit', 'verify', `${folder}/log`)).toMatch(/^0 Lines 2 to 4 are whole/)
 })
 
-it('lists each request once, also one whose end is unknown', async () => {
+it('lists each request once, including one with an unknown outcome', async () => {
   expect(await run(chain().slice(0, 3), 'get', 'audit')).toMatch(
     /OUTCOME\n.*ben .*removed the host node-1 +done\n.*no outcome yet\n$/,
   )

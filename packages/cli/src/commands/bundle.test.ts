@@ -83,7 +83,7 @@ const bundle = async (io = createFakeIo()): Promise<{ readonly code: number; rea
   return { code: await runCli(args, io), io }
 }
 
-it('packs a release with its images, and the spec that uses them; the cache takes what it lacks', async () => {
+it('bundles a release, its images and the spec, and import uploads only uncached files', async () => {
   const { code, io } = await bundle()
   expect([code, io.said.out]).toEqual([0, expect.stringContaining(`drover artifacts import ${at('usb')}\n`)])
   expect(readdirSync(at('usb')).toSorted()).toEqual(['bundle.json', 'k3s', IMAGES, 'home.yaml'].toSorted())
@@ -108,7 +108,7 @@ it('packs a release with its images, and the spec that uses them; the cache take
   expect(there.said.out).toContain(`drover plan -f ${at('usb', 'home.yaml')}`)
 })
 
-it('goes on where a download was cut off, and fetches nothing twice', async () => {
+it('resumes an interrupted download and fetches nothing twice', async () => {
   held.cutAt = 100_000
   const cut = await bundle()
   expect([cut.code, cut.io.said.err]).toEqual([1, expect.stringContaining('it goes on where it stopped')])
@@ -119,14 +119,14 @@ it('goes on where a download was cut off, and fetches nothing twice', async () =
   expect(held.ranges).toHaveLength(3)
 })
 
-it('keeps no file that is another than its release says', async () => {
+it("discards a file whose checksum doesn't match the release's", async () => {
   held.files = { ...FILES, k3s: Buffer.from('#!/bin/sh\nsomething else') }
   const { code, io } = await bundle()
   expect([code, io.said.err]).toEqual([1, expect.stringContaining('and its release says')])
   expect(readdirSync(at('usb'))).toEqual([])
 })
 
-it('brings the manifests along that the spec names', async () => {
+it('inlines the manifest files that the spec refers to', async () => {
   const manifest = 'apiVersion: v1\nkind: Namespace\nmetadata: { name: apps }\n'
   writeFileSync(at('apps.yaml'), manifest)
   writeFileSync(at('small.yaml'), `${SPEC}addons:\n  - { name: apps, manifest: apps.yaml }\n`)
@@ -135,7 +135,7 @@ it('brings the manifests along that the spec names', async () => {
   expect(spec).toMatchObject({ addons: [{ name: 'apps', manifest }] })
 })
 
-it('says what it cannot pack, and which release it would need to know', async () => {
+it("reports what it couldn't bundle, and requires an exact k3s version", async () => {
   writeFileSync(at('small.yaml'), `${SPEC}addons: [metallb]\nvip: 10.0.0.50\n`)
   const { io } = await bundle()
   expect(io.said.err).toContain('not in it: add-on metallb: install helm')
@@ -145,7 +145,7 @@ it('says what it cannot pack, and which release it would need to know', async ()
   expect([unclear.code, unclear.io.said.err]).toEqual([2, expect.stringContaining('drover get versions')])
 })
 
-it('refuses a folder that is no bundle, and a file that was changed on the way', async () => {
+it("import rejects a folder that isn't a bundle, and a file modified after bundling", async () => {
   const io = createFakeIo({ answers: { 'GET /api/v1/artifacts': [] } })
   expect(await runCli(['artifacts', 'import', held.folder], io)).toBe(2)
   expect(io.said.err).toContain('it has no bundle.json')

@@ -31,7 +31,7 @@ const path = 'GET /api/v1/hosts/node-1/checks'
 const check = (answer: unknown, ...more: readonly string[]): ReturnType<typeof run> =>
   run(['check', 'host', 'node-1', ...more], { answers: { [`${path}?look=again`]: answer } })
 
-it('says what is missing, why it matters and what to do, and ends with 3', async () => {
+it('prints each failed check with its cause and fix, and exits with 3', async () => {
   const { said, code } = await check(CHECKED)
   expect(code).toBe(3)
   expect(said.out).toMatchInlineSnapshot(`
@@ -45,19 +45,19 @@ it('says what is missing, why it matters and what to do, and ends with 3', async
   expect(JSON.parse((await check(CHECKED, '-o', 'json')).said.out)).toEqual(CHECKED)
 })
 
-it('ends with 0 for a host that is ready, and for one that runs k3s already', async () => {
+it('exits with 0 for a host that is ready or already runs k3s', async () => {
   expect((await check(READY)).code).toBe(0)
   expect(await check({ ...CHECKED, started: true })).toMatchObject({ code: 0 })
 })
 
-it('says what to do where there is no inventory yet', async () => {
+it('suggests a next step when the host has sent no inventory yet', async () => {
   expect(await check({ ...CHECKED, seenAt: null, checks: [] })).toMatchObject({
     code: 1,
     said: { err: expect.stringContaining('drover logs node-1') as string },
   })
 })
 
-it('is part of what is known of a host', async () => {
+it('describe host includes the check results', async () => {
   const answers = { 'GET /api/v1/hosts/node-1': HOST, [path]: CHECKED }
   expect((await run(['describe', 'host', 'node-1'], { answers })).said.out).toContain(
     '\nChecks for k3s\n  ERROR  node-1 runs without',

@@ -24,7 +24,7 @@ const unknown = new CliError(1, 'there is no cluster called home (resource.unkno
 const silent = { host: 'two', said: say('log.silent') }
 
 describe('logs --component', () => {
-  it('shows the lines of all hosts by time, and where some are missing', async () => {
+  it('prints the lines of all hosts in time order and marks gaps', async () => {
     const gap = { at: NOW - 7000, host: 'server-2', said: say('log.begins.boot', { host: 'server-2' }) }
     const lines = [line(9), { ...line(5, 'server-2'), sure: false }]
     const { code, said } = await run(['logs', 'home', '--component', 'etcd'], {
@@ -39,14 +39,14 @@ describe('logs --component', () => {
     expect([code, said.err]).toEqual([0, 'no lines from two: its Drover agent is silent\n'])
   })
 
-  it('asks for all since then, and says if that is not all', async () => {
+  it('requests all lines for --since, and warns when the result is truncated', async () => {
     const { said } = await run(['logs', 'home', '--component', 'etcd', '--since', '1h'], {
       answers: { [`${PATH}?lines=9999&since=3600`]: found([line(1)], { more: true }) },
     })
     expect(said.err).toContain('there are more')
   })
 
-  it('takes a host where there is no cluster of that name', async () => {
+  it('falls back to a host when no cluster has that name', async () => {
     const answers = {
       [`${PATH}?lines=5`]: unknown,
       'GET /api/v1/hosts/home/logs/etcd?lines=5': found([line(1, 'home')]),
@@ -60,7 +60,7 @@ describe('logs --component', () => {
     ['an old coordinator', [new CliError(1, 'there is no such route (resource.unknown)')], [1, 'too old']],
     ['no lines', [found([])], [0, 'no lines from etcd']],
     ['no host', [found([], { missing: [silent] })], [1, 'no host has sent']],
-  ])('says what is so: %s', async (_what, [cluster, host], [exitCode, words]) => {
+  ])('explains why there is no output: %s', async (_what, [cluster, host], [exitCode, words]) => {
     const answers = { [`${PATH}?lines=200`]: cluster, 'GET /api/v1/hosts/home/logs/etcd?lines=200': host }
     const { code, said } = await run(['logs', 'home', '--component', 'etcd'], { answers })
     expect([code, said.err]).toEqual([exitCode, expect.stringContaining(String(words))])
@@ -74,7 +74,7 @@ describe('logs --component', () => {
     [['--component', 'etcd', '--unit', 'k3s']],
     [['--component', 'etcd', '--since', 'yesterday']],
     [['--component', 'nothing']],
-  ])('refuses %j', async (flags) => {
+  ])('rejects %j', async (flags) => {
     const { code, sent } = await run(['logs', 'home', ...flags])
     expect([code, sent]).toEqual([2, []])
   })
@@ -91,7 +91,7 @@ describe('logs --follow', () => {
     return io.said
   }
 
-  it('shows each line once', async () => {
+  it('prints each line only once', async () => {
     const twice = [line(3), line(3)]
     const said = await follow(
       {
@@ -110,7 +110,7 @@ describe('logs --follow', () => {
     expect(said.out.match(/at \d/g)).toEqual(['at 4', 'at 3', 'at 3', 'at 3', 'at 2'])
   })
 
-  it('names a silent host once, and shows what it wrote meanwhile when it is back', async () => {
+  it('reports an unreachable host once, and prints its missed lines when it is back', async () => {
     const said = await follow({
       [`${PATH}?since=10&lines=9999`]: found([]),
       [`${PATH}?lines=200`]: found([]),
@@ -126,7 +126,7 @@ describe('logs --follow', () => {
     expect(said.err).toBe('no lines from two: its Drover agent is silent\n')
   })
 
-  it('outlives a coordinator that is away, and prints a document for each news', async () => {
+  it('survives a coordinator outage and prints a JSON document per batch of new lines', async () => {
     const away = new CliError(1, "can't reach the coordinator")
     const said = await follow(
       {

@@ -3,8 +3,8 @@ import { run } from '@drover/test/kit/cli/run-command.ts'
 import { CliError } from '../cli-error.ts'
 import { describe, expect, it } from 'vitest'
 
-describe('one thing', () => {
-  it('is described with the age of each fact', async () => {
+describe('drover describe and drover status', () => {
+  it('describe host prints the age of each fact', async () => {
     const answers = {
       'GET /api/v1/hosts/node-1': HOST,
       'GET /api/v1/hosts/node-1/checks': new CliError(1, 'there is no such route (resource.unknown)'),
@@ -37,7 +37,7 @@ describe('one thing', () => {
     `)
   })
 
-  it('has a status in which every wait is explained', async () => {
+  it('status explains every wait', async () => {
     const answers = {
       'GET /api/v1/clusters/home': CLUSTER,
       'GET /api/v1/clusters': [CLUSTER],
@@ -57,7 +57,7 @@ describe('one thing', () => {
     expect(JSON.parse((await run(['status', '-o', 'json'], { answers })).said.out)).toHaveLength(1)
   })
 
-  it('is a plan or a run too, by its ID, with each step of each host on request', async () => {
+  it("describes a plan or run by ID, and lists each host's steps with --steps", async () => {
     const answers = {
       [`GET /api/v1/forecasts/${IDS.forecast}`]: FORECAST,
       [`GET /api/v1/runs/${IDS.run}`]: RUN,

@@ -3,7 +3,7 @@ import { run } from '@drover/test/kit/cli/run-command.ts'
 import { describe, expect, it } from 'vitest'
 import { CliError } from '../cli-error.ts'
 
-describe('lists', () => {
+describe('drover get', () => {
   const answers = {
     'GET /api/v1/hosts': [HOST],
     'GET /api/v1/clusters': [CLUSTER],
@@ -13,7 +13,7 @@ describe('lists', () => {
     'GET /api/v1/artifacts': [],
   }
 
-  it('of hosts, clusters and runs are tables', async () => {
+  it('prints hosts, clusters and runs as tables', async () => {
     expect((await run(['get', 'hosts'], { answers })).said.out).toMatchInlineSnapshot(`
       "NAME    STATE   DROVER AGENT  CLUSTER  ROLE    NODE   ADDRESS    CPUS  MEMORY
       node-1  active  connected     home     server  ready  10.0.0.11  4     8192 MB
@@ -31,17 +31,17 @@ describe('lists', () => {
     `)
   })
 
-  it('of runs are of one cluster on request', async () => {
+  it('filters runs by cluster', async () => {
     const only = { 'GET /api/v1/runs?cluster=home': [RUN] }
     expect((await run(['get', 'runs', 'home', '-o', 'name'], { answers: only })).said.out).toBe(`${RUN.id}\n`)
   })
 
-  it('tell what to do where they are empty', async () => {
+  it('prints a hint when a list is empty', async () => {
     for (const what of ['tokens', 'artifacts'])
       expect((await run(['get', what], { answers })).said.out).toMatch(/^No |^The cache is empty/)
   })
 
-  it('are whole as JSON and YAML, and names alone on request', async () => {
+  it('supports the json, yaml, name and wide output formats', async () => {
     for (const what of ['hosts', 'clusters', 'runs', 'tokens', 'artifacts'])
       expect(JSON.parse((await run(['get', what, '-o', 'json'], { answers })).said.out)).toHaveProperty(
         'length',
@@ -51,7 +51,7 @@ describe('lists', () => {
     expect((await run(['get', 'hosts', '-o', 'wide'], { answers })).said.out).toContain('10.0.0.254 on eth0')
   })
 
-  it('pass nothing of a host to the terminal that it would act on', async () => {
+  it('strips terminal control sequences from text that a host sent', async () => {
     const nasty = 'x\u001b]52;c;ZXZpbA==\u0007\u001b[31m\u202e\u200b\u009b31m'
     const bad = {
       ...HOST,

@@ -7,11 +7,11 @@ describe('install-line', () => {
     [['--cidr', '10.0.0'], '--cidr "10.0.0" isn\'t a network'],
     [['--label', 'a b=c'], '--label a b: '],
     [['--count', '0'], '--count "0"'],
-  ])('%j is told in words of the flag', async (flags, words) => {
+  ])('names the invalid flag in the error for %j', async (flags, words) => {
     expect((await run(['install-line', ...flags])).said.err).toContain(words)
   })
 
-  it('prints the line alone on standard output', async () => {
+  it('prints only the join command on standard output', async () => {
     const token = {
       id: 'aaaaaaaaaa',
       kind: 'join',

@@ -50,14 +50,14 @@ const answering = (cluster: Cluster, text: string | null): FakeIo => {
   return io
 }
 
-it('is printed as it was sealed, and nothing more where its server is there', async () => {
+it('prints the decrypted kubeconfig and no warning when its server is online', async () => {
   const io = answering(CLUSTER, 'kind: Config\n')
   expect(await runCli(['kubeconfig', 'home'], io)).toBe(0)
   expect(io.said).toEqual({ out: 'kind: Config\n', err: '' })
   expect(io.bodies[0]).toEqual({ sealTo: expect.any(String) as unknown })
 })
 
-it('comes with the day on which it ends', async () => {
+it('prints the date on which the kubeconfig expires', async () => {
   const { cert } = await certificatePair()
   const io = answering(CLUSTER, `    client-certificate-data: ${Buffer.from(cert).toString('base64')}\n`)
   expect(await runCli(['kubeconfig', 'home'], io)).toBe(0)
@@ -66,7 +66,7 @@ it('comes with the day on which it ends', async () => {
   )
 })
 
-it('that names a server that is away is printed, and another server is said to go through', async () => {
+it('prints the kubeconfig and suggests another server when its server is offline', async () => {
   const io = answering(TWO, 'kind: Config\n')
   expect(await runCli(['kubeconfig', 'home'], io)).toBe(0)
   expect(io.said).toEqual({
@@ -75,7 +75,7 @@ it('that names a server that is away is printed, and another server is said to g
   })
 })
 
-it('goes through the server that was named', async () => {
+it('uses the server given with --server', async () => {
   const io = answering(TWO, 'kind: Config\n')
   expect(await runCli(['kubeconfig', 'home', '--server', 'node-2'], io)).toBe(0)
   expect([io.bodies[0], io.said.err]).toEqual([
@@ -84,7 +84,7 @@ it('goes through the server that was named', async () => {
   ])
 })
 
-it('of a server that does not answer ends after a minute with what to do', async () => {
+it("times out after a minute with a remedy when the server doesn't respond", async () => {
   const io = answering(TWO, null)
   expect(await runCli(['kubeconfig', 'home', '--server', 'node-1'], io)).toBe(1)
   expect(io.said.err).toContain("node-1 hasn't answered within 60 s")

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest'
 import { CliError } from '../cli-error.ts'
 
 describe('logs', () => {
-  it('say so where there are none', async () => {
+  it('prints a notice when the unit has no log lines', async () => {
     const { code, said } = await run(['logs', 'node-1', '--unit', 'k3s-agent'], {
       answers: {
         'GET /api/v1/hosts/node-1/logs?unit=k3s-agent&lines=200': {
@@ -20,7 +20,7 @@ describe('logs', () => {
   it.each([
     ['a cluster', CLUSTER, 'drover logs home --component k3s'],
     ['nothing', new CliError(1, 'there is no cluster called home (resource.unknown)'), 'no host called home'],
-  ])('say what to do where the name is that of %s', async (_what, cluster, next) => {
+  ])('explains the error when the name refers to %s', async (_what, cluster, next) => {
     const { code, said } = await run(['logs', 'home'], {
       answers: {
         'GET /api/v1/hosts/home/logs?unit=drover-agent&lines=200': new CliError(

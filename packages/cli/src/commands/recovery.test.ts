@@ -24,7 +24,7 @@ const CONFIRMED: Recovery = {
 }
 const answers = { [READ]: HELD, [CONFIRM]: CONFIRMED }
 
-it('shows the differences, the paused runs and the command that confirms', async () => {
+it('prints the differences from the backup, the paused runs and the confirm command', async () => {
   const { code, said, sent } = await run(['recovery'], { answers })
   expect([code, sent]).toEqual([0, [READ]])
   expect(said.out).toMatch(/node-1 +k3s version +v1\.35\.1\+k3s1 +v1\.36\.2\+k3s1/)
@@ -32,7 +32,7 @@ it('shows the differences, the paused runs and the command that confirms', async
     expect(said.out).toContain(text)
 })
 
-it('confirms the report that it has shown, and prints one document with -o json', async () => {
+it('confirms the digest of the printed report, and prints a single document with -o json', async () => {
   const { code, said, bodies } = await run(['recovery', 'confirm', '-o', 'json'], { answers, typed: 'y' })
   expect([code, bodies.at(-1), JSON.parse(said.out)]).toEqual([0, { digest: HELD.digest }, CONFIRMED])
   expect(said.err).toContain('v1.35.1+k3s1')

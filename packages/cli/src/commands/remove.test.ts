@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest'
 
 const APPROVE = `POST /api/v1/forecasts/${IDS.forecast}/approve`
 
-describe('what cannot be taken back', () => {
+describe('irreversible commands', () => {
   const answers = {
     'DELETE /api/v1/hosts/node-1': HOST,
     'POST /api/v1/clusters/home/deletion': FORECAST,
@@ -14,7 +14,7 @@ describe('what cannot be taken back', () => {
   it.each([
     ['remove', 'host', 'node-1'],
     ['delete', 'cluster', 'home'],
-  ])('%s %s wants the name again', async (...argv) => {
+  ])('%s %s requires the name as confirmation', async (...argv) => {
     const name = String(argv.at(-1))
     expect(await run(argv, { answers, typed: name })).toMatchObject({ code: 3, sent: [] })
     expect(await run([...argv, '--confirm', 'another'], { answers })).toMatchObject({ code: 3, sent: [] })
@@ -25,7 +25,7 @@ describe('what cannot be taken back', () => {
 })
 
 describe('delete cluster --without', () => {
-  it('names the hosts that never come back', async () => {
+  it('sends the names of the permanently lost hosts', async () => {
     const answers = { 'POST /api/v1/clusters/home/deletion': FORECAST, [APPROVE]: RUN }
     const { bodies } = await run(
       ['delete', 'cluster', 'home', '--confirm', 'home', '--without', 'node-2', 'node-3'],
@@ -38,7 +38,7 @@ describe('delete cluster --without', () => {
 describe('remove token', () => {
   const answers = { 'DELETE /api/v1/tokens/abcdefghij': { revoked: 'abcdefghij' } }
 
-  it('revokes it at once, and says that hosts stay', async () => {
+  it('revokes the token without a prompt and says that enrolled hosts stay', async () => {
     const { code, said, sent } = await run(['remove', 'token', 'abcdefghij'], { answers })
     expect([code, said.out, sent.length]).toEqual([
       0,
@@ -60,7 +60,7 @@ describe('remove artifact', () => {
   })
   const [one, other] = [artifact('aaaaaaaa1'), artifact('aaaaaaaa2')]
 
-  it('finds the file by its name or hash, and says who uses it', async () => {
+  it('finds the file by name or hash and lists the clusters that use it', async () => {
     const answers = {
       'GET /api/v1/artifacts': [one],
       [`DELETE /api/v1/artifacts/${one.sha256}`]: { removed: one.sha256, usedBy: ['home'] },
@@ -71,7 +71,7 @@ describe('remove artifact', () => {
     }
   })
 
-  it('asks for more of the hash where several files are meant, and removes none', async () => {
+  it('removes nothing and asks for a longer hash when the name is ambiguous', async () => {
     const answers = { 'GET /api/v1/artifacts': [one, other] }
     for (const name of ['k3s', 'aaaaaaaa', 'k3s-arm64'])
       expect(await run(['remove', 'artifact', name], { answers })).toMatchObject({

@@ -20,7 +20,7 @@ const LOGIN = { url: 'https://c:8443', pin: 'p', key: 'k', fingerprint: 'f', tok
 const [ROTATE, END] = ['POST /api/v1/access/own/rotation', 'DELETE /api/v1/access/own']
 const written = (): unknown => JSON.parse(readFileSync(join(held.folder, 'profile.json'), 'utf8'))
 
-it('writes the new token down before it ends the old one', async () => {
+it('saves the new token before revoking the old one', async () => {
   const answers = { [ROTATE]: LOGIN, [END]: OWN }
   const { code, said, sent } = await run(['rotate', 'token'], { answers })
   expect([code, sent]).toEqual([0, [ROTATE, END]])
@@ -28,13 +28,13 @@ it('writes the new token down before it ends the old one', async () => {
   expect(written()).toMatchObject({ token: 'drvp1_new' })
 })
 
-it('keeps the new one where the old one could not be ended', async () => {
+it('keeps the new token when revoking the old one fails', async () => {
   const answers = { [ROTATE]: LOGIN, [END]: new CliError(1, "can't reach the coordinator") }
   expect((await run(['rotate', 'token'], { answers })).code).toBe(1)
   expect(written()).toMatchObject({ token: 'drvp1_new' })
 })
 
-it('takes a cluster for all but the token', async () => {
+it('requires a cluster for certificate rotation and rejects one for token rotation', async () => {
   const without = await run(['rotate', 'certificates'])
   expect([without.code, without.said.err]).toEqual([
     2,

@@ -46,7 +46,7 @@ const asked = (state: string, message: string | null = null): unknown => ({
 const APPROVE = `POST /api/v1/forecasts/${IDS.forecast}/approve`
 
 describe('snapshot now', () => {
-  it('waits until it is taken and says what is in it', async () => {
+  it('waits for the snapshot and prints its size and object count', async () => {
     const answers = {
       'POST /api/v1/clusters/home/snapshots': asked('open'),
       [`GET /api/v1/requests/${REQUEST}`]: inTurn(asked('open'), asked('done')),
@@ -59,7 +59,7 @@ describe('snapshot now', () => {
     ])
   })
 
-  it('ends with 1 and the words of the server where it is refused', async () => {
+  it("exits with 1 and prints the server's reason when the snapshot is refused", async () => {
     const answers = {
       'POST /api/v1/clusters/home/snapshots': asked('open'),
       [`GET /api/v1/requests/${REQUEST}`]: asked('refused', '3 MB are free'),
@@ -76,7 +76,7 @@ describe('snapshot delete', () => {
     [APPROVE]: RUN,
   }
 
-  it('wants the name again', async () => {
+  it("requires the snapshot's name as confirmation", async () => {
     expect(await run(['snapshot', 'delete', 'home', NAME], { answers, typed: NAME })).toMatchObject({
       code: 3,
       sent: [],
@@ -90,13 +90,13 @@ describe('snapshot delete', () => {
   })
 })
 
-describe('snapshot delete of what only the coordinator has', () => {
+describe("snapshot delete when only the coordinator's backup exists", () => {
   const answers = {
     'GET /api/v1/snapshots': [{ ...SNAPSHOT, host: null, opens: null }],
     [`DELETE /api/v1/clusters/home/snapshots/${NAME}/copy`]: { deleted: NAME },
   }
 
-  it('needs no forecast, but the name', async () => {
+  it('deletes the backup without a plan, after the name is confirmed', async () => {
     expect(await run(['snapshot', 'delete', 'home', NAME], { answers, typed: NAME })).toMatchObject({
       code: 3,
       sent: [],
@@ -114,7 +114,7 @@ describe('snapshot download', () => {
   const download = (to: string, options: FakeIoOptions) =>
     run(['snapshot', 'download', 'home', NAME, '--to', to], options)
 
-  it('writes the file that was taken, for the caller alone', async () => {
+  it('writes the snapshot to a new file with mode 0600', async () => {
     const to = join(folder(), 'home.db')
     const { code, said } = await download(to, {
       answers: { 'GET /api/v1/snapshots': [there] },
@@ -130,7 +130,7 @@ describe('snapshot download', () => {
   it.each<[string, Uint8Array, typeof there]>([
     ['is cut off', BYTES.subarray(0, 5), there],
     ['is another file', Buffer.from('SQLite format 4'), there],
-  ])('leaves nothing where what comes %s', async (_what, bytes, shown) => {
+  ])('leaves no file behind when the download %s', async (_what, bytes, shown) => {
     const where = folder()
     expect(
       await download(join(where, 'home.db'), {
@@ -141,7 +141,7 @@ describe('snapshot download', () => {
     expect(readdirSync(where)).toEqual([])
   })
 
-  it('says where there is no copy, no folder and no name for the file', async () => {
+  it('fails when the backup, the target folder or an argument is missing', async () => {
     const answers = { 'GET /api/v1/snapshots': [{ ...there, copied: null }] }
     expect((await download(join(folder(), 'x'), { answers })).said.err).toContain('has no copy')
     expect(
@@ -162,7 +162,7 @@ describe('restore', () => {
     [`GET /api/v1/runs/${IDS.run}`]: DONE,
   }
 
-  it('shows what would be done before it asks, and approves that', async () => {
+  it('prints the plan before prompting, and approves that plan', async () => {
     const unsure = await run(['restore', 'home', '--latest'], { answers })
     expect([unsure.code, unsure.sent, unsure.said.out]).toEqual([
       3,
@@ -187,7 +187,7 @@ describe('get snapshots', () => {
     ],
   }
 
-  it('lists them all, or those of one cluster', async () => {
+  it('lists all snapshots, or those of one cluster', async () => {
     const all = (await run(['get', 'snapshots'], { answers })).said.out
     expect(all).toMatch(/NAME +CLUSTER +WHERE +AGE +SIZE +OBJECTS +VERSION +GRADE\n/)
     expect(all).toMatch(/home +node-1, coordinator +60 min +5\.1 MB +357 +v1\.36\.2\+k3s1 +consistent\n/)

@@ -4,7 +4,7 @@ import { runCli } from '../program.ts'
 import { CliError } from '../cli-error.ts'
 
 describe('status --watch', () => {
-  it('outlives a coordinator that is away', async () => {
+  it('keeps running while the coordinator is unreachable', async () => {
     const away = new CliError(1, "can't reach the coordinator")
     const answers = { 'GET /api/v1/clusters': inTurn([], away, new Error('the end of this test')) }
     const io = createFakeIo({ answers })

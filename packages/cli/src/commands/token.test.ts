@@ -16,7 +16,7 @@ const LOGIN = {
 const answers = { 'POST /api/v1/access': LOGIN }
 
 describe('drover token create', () => {
-  it('prints the line that logs in elsewhere, and beside it whose it is, what it allows and how to end it', async () => {
+  it("prints a login command, and on stderr the token's owner, permissions and how to revoke it", async () => {
     const asked = ['--role', 'viewer', '--name', 'anna', '--for', '30d', '--cluster', 'home']
     const { code, said, bodies } = await run(['token', 'create', ...asked], { answers })
     expect([code, bodies]).toEqual([
@@ -30,7 +30,7 @@ describe('drover token create', () => {
     expect(said.err).toContain(`drover remove token ${ANNA.id}`)
   })
 
-  it('gives all of it as JSON, which drover login takes too', async () => {
+  it('prints JSON that drover login also accepts', async () => {
     const { said } = await run(['token', 'create', '--role', 'viewer', '-o', 'json'], { answers })
     expect([JSON.parse(said.out), said.err]).toEqual([LOGIN, ''])
   })
@@ -43,14 +43,14 @@ describe('drover token create', () => {
     ['--role', 'viewer', '--for', '30'],
     ['--role', 'viewer', '--name', 'a b'],
     ['--role', 'viewer', '--cluster', '../x'],
-  ])('asks for nothing where it is typed wrong: %s %s %s %s', async (...typed) => {
+  ])('sends no request for invalid flags: %s %s %s %s', async (...typed) => {
     const { code, sent, said } = await run(['token', 'create', ...typed], { answers })
     expect([code, sent, said.out]).toEqual([2, [], ''])
   })
 })
 
-describe('whose a token is', () => {
-  it('is shown by drover token show, which creates nothing', async () => {
+describe('token identity', () => {
+  it("drover token show prints the token's owner and creates nothing", async () => {
     const about = { answers: { 'GET /api/v1/access/own': { ...ANNA, expiresAt: NOW + 10 * DAY } } }
     expect((await run(['token', 'show'], about)).said.out).toBe(
       'You are anna (role viewer, for the next 10 d).\n',
@@ -61,7 +61,7 @@ describe('whose a token is', () => {
     expect((await run(['token', 'show', '--role', 'viewer'], about)).code).toBe(2)
   })
 
-  it('is in the list of tokens', async () => {
+  it("drover get tokens lists each token's owner", async () => {
     const token = { id: ANNA.id, kind: 'api', role: 'viewer', usesLeft: null, labels: {}, createdBy: 'anna' }
     const times = { createdAt: NOW, expiresAt: NOW + DAY, revokedAt: null }
     const lists = {
@@ -72,7 +72,7 @@ describe('whose a token is', () => {
     expect(said.out).toMatch(/^ID +KIND +NAME +ROLE +CLUSTER .*\nb{10} +api +anna +viewer +home .* admin /)
   })
 
-  it('is told by drover login on a terminal, which goes on with the same where nothing is pasted', async () => {
+  it('drover login prints the current user on a terminal, and keeps the profile when nothing is pasted', async () => {
     const { code, said } = await run(['login'], { isTerminal: true, typed: '' })
     expect([code, said.out]).toEqual([
       0,
@@ -88,7 +88,7 @@ describe('drover status', () => {
   const about = (expiresAt: number, more = {}): object => ({
     answers: { 'GET /api/v1/clusters': [], 'GET /api/v1/access/own': { ...OWN, expiresAt, ...more } },
   })
-  it('tells on one line that your token ends within a week, and what to do', async () => {
+  it('warns in one line, with a remedy, when the token expires within a week', async () => {
     expect((await run(['status'], about(NOW + 8 * DAY))).said.err).toBe('')
     const { said } = await run(['status', '-o', 'json'], about(NOW + 3 * DAY))
     expect([JSON.parse(said.out), said.err]).toEqual([
@@ -99,7 +99,7 @@ describe('drover status', () => {
     expect(viewer.said.err).toContain('drover token create --name anna --role viewer --cluster home')
   })
 
-  it('says nothing of it where the coordinator is too old to know', async () => {
+  it('prints no expiry warning when the coordinator is too old to report it', async () => {
     const old = inTurn(new CliError(1, 'there is no such route (resource.unknown)'))
     const { code, said } = await run(['status'], {
       answers: { 'GET /api/v1/clusters': [], 'GET /api/v1/access/own': old },

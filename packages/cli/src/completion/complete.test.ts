@@ -30,7 +30,7 @@ const wordsOf = async (
 }
 
 describe('completion', () => {
-  it('knows commands, what they take, and their options', async () => {
+  it('completes commands, arguments and options', async () => {
     expect(await words('g')).toEqual(['get'])
     expect(await words('get', '')).toEqual([
       'hosts',
@@ -57,23 +57,23 @@ describe('completion', () => {
     expect(await words('__')).toEqual([])
   })
 
-  it.each(HOSTILE)('offers no name that a shell could take for more: %s', async (name) => {
+  it.each(HOSTILE)('never offers a name with shell metacharacters: %s', async (name) => {
     expect(await wordsOf({ 'GET /api/v1/hosts': [{ ...HOST, name }] }, ['logs', ''])).toEqual([])
   })
 
-  it('knows names that exist', async () => {
+  it('completes the names of existing resources', async () => {
     expect(await words('describe', 'host', '')).toEqual(['node-1'])
     expect(await words('describe', 'cluster', 'h')).toEqual(['home'])
     expect(await words('logs', '--unit', 'k3s', '')).toEqual(['node-1'])
     expect(await words('retry', 'run-')).toEqual([RUN.id])
   })
 
-  it('offers nothing, without a word, where the coordinator cannot be asked', async () => {
+  it('prints nothing when the coordinator is unreachable', async () => {
     const io = createFakeIo()
     expect([await runCli(['__complete', '--', 'logs', ''], io), io.said]).toEqual([0, { out: '', err: '' }])
   })
 
-  it('prints a script for each shell, which bash takes and which evaluates nothing that was typed', () => {
+  it('prints a valid script for each shell, and the bash script never evaluates typed text', () => {
     const folder = mkdtempSync(join(tmpdir(), 'drover-complete-'))
     writeFileSync(
       join(folder, 'drover'),

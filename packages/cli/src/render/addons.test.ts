@@ -3,7 +3,7 @@ import { addonLines } from './addons.ts'
 
 const ADDON = { name: 'metallb', version: '0.16.1', applied: true, ready: true, said: null, changedOn: [] }
 
-it('has a line for each add-on', () => {
+it('renders one row per add-on with its state', () => {
   const addons = [
     ADDON,
     { ...ADDON, name: 'apps', version: null, ready: false },

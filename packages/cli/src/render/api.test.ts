@@ -19,8 +19,8 @@ const withFirst = (first: Partial<typeof member>, more: Partial<Cluster> = {}): 
 const LOST = { online: false, node: 'notReady' } as const
 const WORKS = 'API up   https://10.0.0.11:6443'
 
-describe('the address of the API', () => {
-  it('is one that answers where the server that kubeconfigs name is down', () => {
+describe('API endpoint line', () => {
+  it("shows another server's address when the kubeconfig's server is down", () => {
     expect(apiLines(withFirst(LOST))).toEqual([
       'API up   https://10.0.0.12:6443',
       "https://10.0.0.11:6443, which kubeconfigs point to, isn't responding: node-1 is down. For a kubeconfig that works: drover kubeconfig home --server node-2",
@@ -28,19 +28,19 @@ describe('the address of the API', () => {
     expect(apiLines(withFirst({ k3s: 'failed' }))).toHaveLength(2)
   })
 
-  it('is the one of kubeconfigs while its server answers, or only its Drover agent is silent', () => {
+  it("shows the kubeconfig's address while its server works, even if its Drover agent is unreachable", () => {
     expect(apiLines(withFirst({}))).toEqual([WORKS])
     expect(apiLines(withFirst({ online: false }))).toEqual([WORKS])
     expect(apiLines(withFirst(LOST, { apiEndpoint: 'https://k3s.example.org:6443' }))).toHaveLength(1)
     expect(apiLines(withFirst(LOST, { api: 'down' }))).toEqual(['API down   https://10.0.0.11:6443'])
   })
 
-  it('is none where nobody is known to answer', () => {
+  it('shows no address when no server is known to work', () => {
     const etcd = { ...ETCD, members: ETCD.members.map((one) => ({ ...one, host: 'node-2', healthy: false })) }
     expect(apiLines(withFirst(LOST, { etcd }))).toEqual(['API up', expect.stringMatching('node-1 is down$')])
   })
 
-  it('that servers share is told with the one that has it, or what to do where not just one has', () => {
+  it('shows which server holds the virtual IP, or a remedy unless exactly one does', () => {
     const sharedBy = (...hosts: readonly string[]): readonly string[] =>
       apiLines(
         withFirst(
@@ -57,7 +57,7 @@ describe('the address of the API', () => {
     )
   })
 
-  it('is told by status, its live picture and the list of clusters', async () => {
+  it("status and get clusters report an endpoint that isn't responding", async () => {
     const cluster = withFirst(LOST, { run: null })
     const answers = { 'GET /api/v1/clusters': [cluster], 'GET /api/v1/clusters/home': cluster }
     const said = async (...argv: readonly string[]): Promise<string> =>

@@ -26,7 +26,7 @@ const answers = {
 const said = async (...words: readonly string[]): Promise<string> =>
   (await run(['get', 'certificates', ...words], { answers })).said.out
 
-it('lists for each host when the first of its certificates ends', async () => {
+it('lists the earliest certificate expiry of each host', async () => {
   expect(await said()).toMatchInlineSnapshot(`
     "CLUSTER  HOST    CERTIFICATES OF  ENDS                                               LEFT
     home     node-3  k3s              2026-05-25                                         ended 3 d ago
@@ -38,7 +38,7 @@ it('lists for each host when the first of its certificates ends', async () => {
   `)
 })
 
-it('lists each certificate by itself on request, and those of one cluster', async () => {
+it('lists each certificate file with -o wide, and filters by cluster', async () => {
   expect(await said('home', '-o', 'wide')).toMatchInlineSnapshot(`
     "CLUSTER  HOST    CERTIFICATES OF  ENDS        LEFT   FILE
     home     node-3  k3s              2026-07-27  60 d   agent/client-kubelet.crt

@@ -6,8 +6,8 @@ const ROWS = [
   ['10', 'node-1', 'set schedules (0 */6 * * *, UTC)'],
 ]
 
-describe('cells', () => {
-  it('line up, and go on below themselves where the terminal is narrow', () => {
+describe('alignColumns', () => {
+  it('aligns cells and wraps them on a narrow terminal', () => {
     expect(inColumns(ROWS, 50)).toEqual([
       '1   node-1 to node-10  test new firewall rules,',
       '                       which go back after 60 s',
@@ -16,23 +16,23 @@ describe('cells', () => {
     ])
   })
 
-  it('are one line where there is no terminal', () => {
+  it('keeps each row on one line without a terminal', () => {
     expect(inColumns(ROWS, 0)).toEqual([
       '1   node-1 to node-10  test new firewall rules, which go back after 60 s',
       '10  node-1             set schedules (0 */6 * * *, UTC)',
     ])
   })
 
-  it.each([20, 30, 41, 80, 120])('lose no word in %i columns', (columns) => {
+  it.each([20, 30, 41, 80, 120])('loses no word at a width of %i columns', (columns) => {
     const lines = inColumns(ROWS, columns)
     expect(lines.join(' ').split(/ +/).toSorted()).toEqual(ROWS.flat().join(' ').split(' ').toSorted())
   })
 
-  it.each([41, 80, 120])('fit into %i columns', (columns) => {
+  it.each([41, 80, 120])('fits into %i columns', (columns) => {
     expect(Math.max(...inColumns(ROWS, columns).map((line) => line.length))).toBeLessThan(columns)
   })
 
-  it('hold characters as wide as a terminal shows them, and no controls', () => {
+  it('measures wide characters by display width and strips control characters', () => {
     expect(
       inColumns(
         [
@@ -46,6 +46,6 @@ describe('cells', () => {
   })
 })
 
-it('a word that is longer than the place for it is cut', () => {
+it('splits a word that is longer than the available width', () => {
   expect(wrapWords('see abcdefghijkl now', 5)).toEqual(['see', 'abcde', 'fghij', 'kl', 'now'])
 })

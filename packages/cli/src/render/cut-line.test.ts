@@ -8,4 +8,4 @@ it.each([
   ['漢字漢字', 4, '漢…'],
   ['ab', 1, '…'],
   ['ab', 0, ''],
-])('%j in %i columns is %j', (line, columns, cut) => expect(cutLine(line, columns)).toBe(cut))
+])('truncates %j at %i columns to %j', (line, columns, cut) => expect(cutLine(line, columns)).toBe(cut))

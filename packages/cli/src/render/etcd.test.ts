@@ -7,8 +7,8 @@ const PATH = 'GET /api/v1/clusters/home/members'
 const members = async (...argv: readonly string[]): Promise<string> =>
   (await run(['get', 'members', 'home', ...argv], { answers: { [PATH]: ETCD } })).said.out
 
-describe('the members of etcd', () => {
-  it('are a table, with what may be lost in the last line', async () => {
+describe('drover get members', () => {
+  it('prints a table followed by the fault tolerance', async () => {
     expect(await members()).toMatchInlineSnapshot(`
       "NAME             HOST    MEMBER   LEADER  HEALTHY  CONNECTED               PEER                    SEEN
       node-1-cec57e62  node-1  voter    yes     yes      not to node-3-0a1b2c3d  https://10.0.0.11:2380  4 s ago
@@ -19,7 +19,7 @@ describe('the members of etcd', () => {
     `)
   })
 
-  it('say how many more may be lost', async () => {
+  it('says how many more servers the cluster can lose', async () => {
     const last = async (more: object): Promise<string | undefined> =>
       (await run(['get', 'members', 'home'], { answers: { [PATH]: { ...ETCD, ...more } } })).said.out
         .trimEnd()
@@ -33,7 +33,7 @@ describe('the members of etcd', () => {
     )
   })
 
-  it('are whole as JSON, and names alone on request', async () => {
+  it('supports the json, name and wide output formats', async () => {
     expect(JSON.parse(await members('-o', 'json'))).toEqual(ETCD)
     expect(await members('-o', 'name')).toBe('node-1-cec57e62\n\nnode-3-0a1b2c3d\n')
     expect(await members('-o', 'wide')).toMatch(
@@ -41,12 +41,12 @@ describe('the members of etcd', () => {
     )
   })
 
-  it('are asked of one cluster', async () => {
+  it('requires a cluster name', async () => {
     const { code, said } = await run(['get', 'members'])
     expect([code, said.err]).toEqual([2, expect.stringContaining('drover get members CLUSTER')])
   })
 
-  it('are a part of the description of a cluster, and of its hosts', async () => {
+  it('describe cluster and describe host include the etcd members', async () => {
     const answers = { 'GET /api/v1/clusters/home': { ...CLUSTER, run: null, etcd: ETCD } }
     const { out } = (await run(['describe', 'cluster', 'home'], { answers })).said
     expect(out).toContain('heartbeat 100 ms, election timeout 1000 ms')

@@ -14,14 +14,14 @@ const port = (host: string): Finding =>
 const memory = (host: string): Finding =>
   finding('note', say('finding.memory', { host, have: 256, role: 'agent', need: 512 }), host)
 
-it('a finding says what to do about it', () => {
+it('prints the next step below a finding', () => {
   expect(findingRows([port('one')])).toEqual([
     ['ERROR', 'tcp/6443 (nginx) is already in use on one; k3s needs it'],
     ['', 'next: stop what is listening there, or choose another host'],
   ])
 })
 
-it('the gravest are last, and one stands for all that are alike', () => {
+it('sorts the most severe findings last and groups similar ones', () => {
   const toEtcd = finding('note', say('finding.to-etcd', { cluster: 'home', host: 'one' }))
   const rows = findingRows([port('one'), toEtcd, memory('one'), port('two')], true)
   expect(rows.map(([level, text]) => `${level} ${text.slice(0, 40)}`)).toEqual([
@@ -33,7 +33,7 @@ it('the gravest are last, and one stands for all that are alike', () => {
   ])
 })
 
-it('where the next step names a host it is that for the first one, and likewise for the others', () => {
+it('prints a host-specific next step for the first host only, noting that it applies to the others', () => {
   const pending = (host: string): Finding =>
     finding('asks', say('finding.not-active', { host, state: 'pending' }), host)
   expect(findingRows([pending('two'), pending('one')]).at(-1)).toEqual([

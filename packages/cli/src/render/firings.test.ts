@@ -28,7 +28,7 @@ describe('get firings', () => {
     ],
   }
 
-  it('lists what is due, and what became of what was', async () => {
+  it('lists upcoming scheduled jobs and the outcomes of past ones', async () => {
     const all = (await run(['get', 'firings'], { answers })).said.out
     expect(all).toMatch(/PLANNED \(UTC\) +CLUSTER +HOST +SCHEDULE +OUTCOME +WHEN +SNAPSHOT +MESSAGE\n/)
     expect(all).toMatch(/home +node-1 +snapshot +due +in 60 min +- +-\n/)

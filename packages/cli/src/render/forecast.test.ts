@@ -13,8 +13,8 @@ const IMAGES = {
 const linesOf = (text: string): readonly string[] => text.trimEnd().split('\n')
 const widthOf = (text: string): number => Math.max(...linesOf(text).map((line) => line.length))
 
-describe('a plan', () => {
-  it('names hosts that take the same step on one line, with what has to be known last', () => {
+describe('plan summary', () => {
+  it('groups hosts that run the same step on one line and prints findings last', () => {
     const text = forecastText(planned(buildSite(3, 7), buildSpec({ servers })), 80)
     expect(text).toMatchInlineSnapshot(`
       "Plan for cluster home (steps: 36, hosts: 10)
@@ -50,7 +50,7 @@ describe('a plan', () => {
     { agents: 97, more: { servers: { select: { role: 'server' }, count: 3 } }, most: 24 },
     { agents: 97, more: { servers: { count: 3 } }, most: 24 },
     { agents: 97, more: { firewall: FIREWALL, k3s: IMAGES }, most: 30 },
-  ])('of 3 servers and $agents agents, with $more, takes at most $most lines of 80 columns', (about) => {
+  ])('fits a plan for 3 servers and $agents agents, with $more, into $most lines of 80 columns', (about) => {
     const spec = buildSpec({ servers, ...about.more })
     const text = forecastText(planned(buildSite(3, about.agents), spec), 80)
     expect(widthOf(text)).toBeLessThan(80)
@@ -58,13 +58,13 @@ describe('a plan', () => {
     expect(linesOf(text).length + 2).toBeLessThanOrEqual(about.most)
   })
 
-  it('has one line for each thing where there is no terminal', () => {
+  it("doesn't wrap lines without a terminal", () => {
     const text = forecastText(planned(buildSite(3, 7), buildSpec({ servers, firewall: FIREWALL })), 0)
     expect(text).toMatch(/^ *4 {2}node-1 to node-10 +test new firewall rules for at most 60 s$/m)
     expect(text).toMatch(/^info +Drover has no machine .* on each host now$/m)
   })
 
-  it('that has errors shows them last, each with what to do, and asks for no approval', () => {
+  it('prints errors last with their next steps, and omits the failure policy', () => {
     const hosts = buildSite(3, 3, { measured: { diskFreeMb: 100, memoryMb: 100 } })
     const text = forecastText(planned(hosts, buildSpec({ servers })), 0)
     expect(linesOf(text).slice(-2)).toEqual([

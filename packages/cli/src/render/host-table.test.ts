@@ -23,10 +23,10 @@ const tableOf = (count: number, columns = 0): readonly string[] =>
     columns,
   )
 
-describe('a table of hosts', () => {
-  it('has a row for each of twelve', () => expect(tableOf(12)).toHaveLength(13))
+describe('host table', () => {
+  it('has one row per host for twelve hosts', () => expect(tableOf(12)).toHaveLength(13))
 
-  it('has one for all that are alike where there are more', () => {
+  it('groups similar hosts into one row above twelve hosts', () => {
     expect(tableOf(40).map((line) => line.split(/ {2,}/))).toEqual([
       HEAD,
       ['node-1', 'server', '10.0.0.11', 'ready', 'v1.36.2+k3s1', '0 s ago'],
@@ -42,7 +42,7 @@ describe('a table of hosts', () => {
     ])
   })
 
-  it('says once what all rows say where the terminal is narrow', () => {
+  it('replaces uniform columns with a summary line on a narrow terminal', () => {
     const lines = tableOf(3, 45)
     expect(lines).toEqual([
       'HOST    ROLE    ADDRESS    NODE   SEEN',

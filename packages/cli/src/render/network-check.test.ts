@@ -31,7 +31,7 @@ const checked = async (change: Partial<NetworkCheck>, ...args: readonly string[]
   return { code: await runCli(['check', 'network', 'home', ...args], io), out: io.said.out }
 }
 
-it('prints the matrix, and says how far the pod network was tried', async () => {
+it('prints the matrix and says how much of the pod network was tested', async () => {
   expect(await checked({ paths: [path('one', 'two', { pod: true }), path('two', 'one')] })).toEqual({
     code: 0,
     out: `FROM \\ TO  one        two
@@ -44,7 +44,7 @@ The pod network was tried with full-size packets on 2 paths, up to a pod on 1.
   })
 })
 
-it('names the first fault of a path in its cell, all of them if wide, and ends with 3', async () => {
+it("shows a path's first fault in its cell, all faults with -o wide, and exits with 3", async () => {
   const bad = { ports: [{ ...KUBELET, state: 'silent' as const }], overlay: { ...FLOW, pathMtu: 1350 } }
   const said = say('finding.port-silent', { host: 'two', port: '10250/tcp', what: 'kubelet', others: 'one' })
   const check = {
@@ -61,7 +61,7 @@ it('names the first fault of a path in its cell, all of them if wide, and ends w
   )
 })
 
-it('lists only the paths with a fault where there are too many hosts for a matrix', async () => {
+it('lists only the faulty paths when there are too many hosts for a matrix', async () => {
   const hosts = Array.from({ length: 13 }, (_, at) => `h${String(at)}`)
   const { out } = await checked({ hosts, paths: [path('h0', 'h1'), path('h0', 'h2', { pod: false })] })
   expect(out).toMatch(/^FROM +TO .*\nh0 +h2 .*pod unreached.*\n\n1 of 2 paths.*\nTime ran out/)

@@ -25,8 +25,8 @@ const ports: PortsShown = {
   ],
 }
 
-describe('open ports', () => {
-  it('are a list, and what holds of the others', () =>
+describe('renderPorts', () => {
+  it('lists the open ports and says that the others are closed', () =>
     expect(portsText(ports, 'table')).toMatchInlineSnapshot(`
       "ON       PORTS           FROM     FOR   IN FORCE   MEASURED
       servers  2379, 2380/tcp  servers  etcd  on 2 of 3  -
@@ -37,7 +37,7 @@ describe('open ports', () => {
       "
     `))
 
-  it('tell for whom an address is taken', () => {
+  it('says whether the --from address counts as an admin or node', () => {
     const asked = (is: ('anyone' | 'admins' | 'nodes')[]) =>
       portsText({ ...ports, outside: true, asked: { address: '203.0.113.7', is } }, 'table')
     expect(asked(['anyone'])).toContain('203.0.113.7 is no admin and no node.\n')
@@ -45,12 +45,12 @@ describe('open ports', () => {
     expect(asked([])).toContain('the interface of the node address alone')
   })
 
-  it('say where nothing closes the others', () =>
+  it('says when the spec has no firewall', () =>
     expect(
       portsText({ ...ports, closed: false, openings: [{ ...opening, inForce: null }] }, 'table'),
     ).toMatch(/ -\n\nhome has no firewall in its spec/))
 
-  it('are whole for programs', () => {
+  it('supports the json, yaml and name output formats', () => {
     expect(JSON.parse(portsText(ports, 'json'))).toEqual(ports)
     expect(portsText(ports, 'yaml')).toContain('cluster: home')
     expect(portsText(ports, 'name')).toBe('2379, 2380/tcp\n8000-8100/udp\n')

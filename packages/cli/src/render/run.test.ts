@@ -36,7 +36,7 @@ const run = (orders: OrderShown[]): RunShown => ({
 
 const runText = (shown: RunShown, now: number): string => textOf(shown, { now, columns: 0 })
 
-it('a failed step shows the last lines of what came back, of its last attempt alone', () => {
+it("shows the last output lines of a failed step's final attempt only", () => {
   const lines = Array.from({ length: 12 }, (_, index) => `line ${String(index)}`).join('\n')
   const text = runText(
     run([order('a', { evidence: 'earlier' }), order('b', { attempt: 2, evidence: `${lines}\n\n` })]),
@@ -48,7 +48,7 @@ it('a failed step shows the last lines of what came back, of its last attempt al
   )
 })
 
-it('of attempts the last one is shown, and none where that one is done', () => {
+it("shows only a step's last attempt, and none once it has succeeded", () => {
   const refused = ['a', 'b', 'c'].map((id, index) => order(id, { attempt: index + 1, state: 'refused' }))
   const other = order('z', { host: 'two', state: 'refused', detail: 'the port is in use' })
   expect(runText(run([...refused, other]), 2000).match(/refused.*/g)).toEqual([
@@ -58,7 +58,7 @@ it('of attempts the last one is shown, and none where that one is done', () => {
   expect(runText(run([...refused, order('d', { state: 'done' })]), 2000)).not.toContain('refused')
 })
 
-it('a kubeconfig that was asked for meanwhile is not counted as a step', () => {
+it("doesn't count a kubeconfig request as a step of the run", () => {
   expect(
     runText(
       run([order('a', { state: 'done' }), order('k', { kind: 'kubeconfig.read', state: 'done' })]),
@@ -67,7 +67,7 @@ it('a kubeconfig that was asked for meanwhile is not counted as a step', () => {
   ).toContain('1 of 3 steps')
 })
 
-it('hosts of which the same is said are one line, with numbers from which to which', () => {
+it('merges hosts with the same progress into one line with number ranges', () => {
   const hosts = ['one', 'two', 'six'].map((host, at) =>
     order(host, {
       host,
@@ -82,7 +82,7 @@ it('hosts of which the same is said are one line, with numbers from which to whi
   )
 })
 
-it('waits that are alike are one line, and that for an order is none', () => {
+it('merges similar waits into one line and hides waits for an order', () => {
   const wait = (host: string, key: string): RunShown['waits'][number] => ({
     key: `${key}@${host}`,
     reason: say('wait.node') as RunShown['waits'][number]['reason'],
@@ -98,7 +98,7 @@ it('waits that are alike are one line, and that for an order is none', () => {
   ])
 })
 
-it('with its plan, what comes next is there while the run goes on', () => {
+it("lists the plan's upcoming steps only while the run is active", () => {
   const view = { now: 1000, columns: 0, forecast: FORECAST }
   expect(textOf({ ...run([]), state: 'running' }, view)).toMatch(
     /\nNext\n {2}node-1 {2}start the k3s server of cluster home\n$/,

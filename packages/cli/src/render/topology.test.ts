@@ -51,14 +51,14 @@ const got = async (output: string, topology = TOPOLOGY): Promise<string> => {
 }
 const wordsIn = (svg: string): readonly string[] => svg.match(/(?<=>)[^<]+(?=<\/text>)/g) ?? []
 
-it('lists each interface, and names an address that its host has lost', async () => {
+it('lists each interface and marks an address that its host no longer has', async () => {
   expect(await got('table')).toMatch(
     /^one +server +node +eth0 +10\.0\.0\.11 +10\.0\.0\.0\/24 +1500 +10\.0\.0\.1\ntwo .* not on the host now/m,
   )
   expect(JSON.parse(await got('json'))).toEqual(TOPOLOGY)
 })
 
-it('draws each role with the ports that lead to it; what a host says stays text', async () => {
+it('draws each role with its open ports, and escapes text from hosts', async () => {
   expect(wordsIn(await got('svg')).slice(1, 14)).toEqual([
     '1 server, with the API at 10.0.0.50',
     'one',
@@ -76,7 +76,7 @@ it('draws each role with the ports that lead to it; what a host says stays text'
   ])
 })
 
-it('draws a fleet by its first hosts', async () => {
+it('draws only the first 12 hosts of a large fleet', async () => {
   const hosts = Array.from({ length: 1000 }, (_, at) => ({
     name: `box-${String(at)}`,
     role: 'agent' as const,
@@ -89,17 +89,17 @@ it('draws a fleet by its first hosts', async () => {
   ])
 })
 
-it('draws nothing else', async () => {
+it('rejects -o svg for anything but a topology', async () => {
   const io = createFakeIo()
   expect([await runCli(['get', 'hosts', '-o', 'svg'], io), io.sent]).toEqual([2, []])
 })
 
-it('says why each address was taken, and why not the others, if wide', async () => {
+it('explains why each address was chosen or rejected with -o wide', async () => {
   expect(await got('wide')).toContain('one uses 10.0.0.11\n  not 10.9.0.1 on wg0: a tunnel\n')
   expect(await got('table')).not.toContain('wg0')
 })
 
-it('dials the ports of each host, and fails where one that is closed to this machine answers', async () => {
+it("probes each host's ports and exits with 3 when a port that should be closed is open", async () => {
   const asked = { ...TOPOLOGY.ports, openings: TOPOLOGY.ports.openings.slice(0, 1) }
   const io = createFakeIo({
     answers: {

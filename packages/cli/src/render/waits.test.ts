@@ -13,7 +13,7 @@ const onOrder = (code: 'wait.order' | 'wait.order.silent', host: string): WaitSh
   since: 1_000,
 })
 
-it('a wait for an order is told once its host has fallen silent: until then the order says as much', () => {
+it('shows a wait for an order only once its host is unreachable', () => {
   const waits = [onOrder('wait.order', 'one'), onOrder('wait.order.silent', 'two')]
   expect(waitLines(tellingWaits(waits), { now: 61_000 })).toEqual([
     'WAIT two, 60 s: its Drover agent fell silent while running k3s.start; ends when its Drover agent reconnects; asks you after 12 min',

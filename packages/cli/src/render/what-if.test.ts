@@ -35,7 +35,7 @@ const lines = (cluster: Cluster): readonly string[] =>
     .slice(2)
     .map((line) => line.trim().replaceAll(/ {2,}/g, ' | '))
 
-it('of three voters any one may die; the first one takes the address with it', () => {
+it('any one of three voters may fail, but losing the first breaks kubeconfigs', () => {
   expect(lines(clusterOf([{}, {}, {}], { voters: 3, healthy: 3, quorum: 2, tolerates: 1 }))).toEqual([
     "node-1 | server | 2 of 3 voters would be left, and 2 must agree: writes would continue, but the cluster couldn't lose another server; kubeconfigs point to it and would stop working (get one that works with drover kubeconfig home --server node-2)",
     "node-2 | server | 2 of 3 voters would be left, and 2 must agree: writes would continue, but the cluster couldn't lose another server",
@@ -44,7 +44,7 @@ it('of three voters any one may die; the first one takes the address with it', (
   ])
 })
 
-it('where one of three is down already the loss of another one stops the API, and that of itself changes nothing', () => {
+it('with one of three voters down, losing another stops the API', () => {
   const [, second, third] = lines(
     clusterOf([{}, {}, { healthy: false }], { voters: 3, healthy: 2, quorum: 2, tolerates: 0 }),
   )
@@ -56,7 +56,7 @@ it('where one of three is down already the loss of another one stops the API, an
   )
 })
 
-it('a learner and a server without a member take nothing with them', () => {
+it("losing a learner or a server without an etcd member doesn't affect quorum", () => {
   const [, second, third] = lines(
     clusterOf([{}, { member: 'learner' }, { host: null }], {
       voters: 1,
@@ -71,13 +71,13 @@ it('a learner and a server without a member take nothing with them', () => {
   ])
 })
 
-it('on SQLite the one server is the API', () => {
+it('losing the only server of a SQLite cluster stops the API', () => {
   expect(lines(CLUSTER)).toEqual([
     "node-1 | server | the API and all data would be unavailable until it's back or restored from a snapshot: no other server has a copy; pods on agents would keep running",
   ])
 })
 
-it('says for each server what becomes of kubeconfigs that name a shared address, or another one', () => {
+it('explains the effect on kubeconfigs that point to a virtual IP or DNS name', () => {
   const three = clusterOf([{}, {}, {}], { voters: 3, healthy: 3, quorum: 2, tolerates: 1 })
   const vip = { address: '10.0.0.50', hosts: ['node-2'] }
   const [first, second] = lines({ ...three, apiEndpoint: 'https://10.0.0.50:6443', vip })

@@ -47,7 +47,7 @@ it.each<[what: string, shape: Shape, value: unknown, converted: unknown]>([
     { failed: 1 },
   ],
   ['cuts a text that has become longer', { kind: 'text', max: 3 }, 'abcdef', 'abc'],
-])('the conversion %s', (...[, shape, value, converted]) =>
+])('conversion to an older API level %s', (...[, shape, value, converted]) =>
   expect(createCompiler(LEVEL_2)(shape)(value)).toEqual(converted),
 )
 
@@ -68,7 +68,7 @@ it('a new finding that needs no action gets no next step in its text', () => {
   expect(render(createCompiler(LEVEL_2)('message')(note) as Said)).toBe(render(note))
 })
 
-it('an open answer has the text of each message, and shares the parts that have none', () => {
+it('adds the text to each message of a response, without copying parts that have no messages', () => {
   const answer = { inventory: { cpus: [1] }, findings: [{ said: FINDING }], spec: { values: FINDING } }
   const open = withTexts(answer) as typeof answer
   expect(open.findings[0]?.said).toEqual({

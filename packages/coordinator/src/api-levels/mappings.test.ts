@@ -77,7 +77,7 @@ const gapsOf = (answer: z.ZodType, shape: Shape, { level, path }: Omit<Place, 'r
 }
 
 describe.each(CLOSED_LEVELS)('API level $level', (level) => {
-  it('has an older form for every state, code and required field of every answer', () => {
+  it('has an older form for every state, code and required field of every response', () => {
     const found = ROUTE_NAMES.flatMap((name) => {
       const { method, path }: Route = ROUTES[name]
       const { answer = name === 'event.follow' ? EventSchema : null } = SHAPES[name] as { answer?: z.ZodType }
@@ -93,7 +93,7 @@ describe.each(CLOSED_LEVELS)('API level $level', (level) => {
     expect(Object.keys(level.routes).filter((key) => !served.includes(key))).toEqual([])
   })
 
-  it('would name a new state without a mapping, and a field that is missing or has become nullable', () => {
+  it('the gap check detects an unmapped state and a missing or newly nullable field', () => {
     const later = z.object({ status: z.enum(['ok', 'sleepy']), version: z.string().nullable() })
     expect(gapsOf(later, { kind: 'ref', name: 'Health' }, { level, path: 'health' }).slice(0, 3)).toEqual([
       'health.status: add "sleepy" to NEAREST in nearest.ts, with one of ok, degraded',

@@ -39,8 +39,8 @@ const beginCluster = async (): Promise<void> => {
   await call(world.coordinator, approve, { token: world.admin, body: { hash: json['hash'] } })
 }
 
-describe('a new API token', () => {
-  it('does what its role may, says whose it is, and lasts as long as asked', async () => {
+describe('creating an API token', () => {
+  it('gives the token the requested role, owner and lifetime', async () => {
     const { token, access } = await made({ role: 'viewer', name: 'anna', forMinutes: 60 })
     const now = world.coordinator.clock.now()
     expect((await own(token)).json).toEqual({
@@ -58,7 +58,7 @@ describe('a new API token', () => {
     expect((await own(token)).status).toBe(401)
   })
 
-  it('has no more rights than the one it was made with, nor does it last longer', async () => {
+  it("rejects a higher role or a later expiry than the caller's token has", async () => {
     const operator = await world.coordinator.token('operator')
     expect((await make({ role: 'admin' }, operator)).status).toBe(403)
     expect((await make({ role: 'viewer', forMinutes: 1441 }, operator)).json).toMatchObject({
@@ -70,7 +70,7 @@ describe('a new API token', () => {
     expect((await made({ role: 'admin' })).access.expiresAt).toBe(world.coordinator.clock.now() + 30 * DAY)
   })
 
-  it('is for a cluster that there is, and one for a cluster makes none for another', async () => {
+  it("requires an existing cluster, and a cluster-scoped token can't create one for another cluster", async () => {
     expect((await make({ role: 'viewer', cluster: 'home' })).status).toBe(404)
     await beginCluster()
     const { token } = await made({ role: 'admin', cluster: 'home' })
@@ -78,7 +78,7 @@ describe('a new API token', () => {
     expect((await made({ role: 'viewer' }, token)).access).toMatchObject({ cluster: 'home' })
   })
 
-  it('takes no name that another person has', async () => {
+  it('rejects an invalid name or one that belongs to another user', async () => {
     const operator = await world.coordinator.token('operator')
     await made({ role: 'viewer', name: 'anna' })
     expect((await make({ role: 'viewer', name: 'Anna' }, operator)).status).toBe(409)
@@ -89,8 +89,8 @@ describe('a new API token', () => {
   })
 })
 
-describe('a token that is removed', () => {
-  it('ends at once; an operator removes what is his own or what he made', async () => {
+describe('revoking an API token', () => {
+  it('takes effect immediately, and an operator can revoke only tokens that they own or created', async () => {
     const operator = await world.coordinator.token('operator')
     const [mine, other] = [
       await made({ role: 'viewer', name: 'ci' }, operator),
@@ -127,7 +127,7 @@ describe('an open event stream', () => {
     return reader
   }
 
-  it('ends when its token is removed, and others go on', async () => {
+  it('closes when its token is revoked, while other streams continue', async () => {
     const { token, access } = await made({ role: 'viewer' })
     const [gone, stays] = [await follow(token), await follow(world.admin)]
     await remove(access.id)
@@ -136,7 +136,7 @@ describe('an open event stream', () => {
     expect(stays.isOver).toBe(false)
   })
 
-  it('ends when the time of its token is over', async () => {
+  it('closes when its token expires', async () => {
     const token = await world.coordinator.token('viewer', {
       expiresAt: world.coordinator.clock.now() + 500,
     })
@@ -145,7 +145,7 @@ describe('an open event stream', () => {
     expect(await eventually('it has ended', () => reader.isOver)).toBe(true)
   })
 
-  it('tells a token for one cluster only what happens there and on its hosts', async () => {
+  it('sends a cluster-scoped token only the events of that cluster and its hosts', async () => {
     await beginCluster()
     const { token } = await made({ role: 'viewer', cluster: 'home' })
     const reader = await follow(token)
@@ -164,8 +164,8 @@ describe('an open event stream', () => {
   })
 })
 
-describe('a token that is replaced by its owner', () => {
-  it('has a twin with the same end, whatever its role, and ends when its owner says so', async () => {
+describe("rotating the caller's own token", () => {
+  it('issues a token with the same role and expiry, and the old one works until it is revoked', async () => {
     const { token, access } = await made({ role: 'viewer', name: 'anna', forMinutes: 60 })
     world.coordinator.clock.advance(60_000)
     const answer = await call(world.coordinator, 'POST /api/v1/access/own/rotation', { token })

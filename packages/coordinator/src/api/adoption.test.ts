@@ -48,7 +48,7 @@ const kindsOf = ({ json }: TestAnswer): readonly string[] =>
     lines.map(({ kind }) => kind),
   )
 
-describe('a k3s that is not from Drover', () => {
+describe("adopting a k3s that Drover didn't install", () => {
   beforeEach(() =>
     // Cache the binary's hash, so that planning doesn't have to look it up.
     writeArtifact(world.coordinator.context.db, {
@@ -62,7 +62,7 @@ describe('a k3s that is not from Drover', () => {
     }),
   )
 
-  it('is taken over by the spec that says how it runs, then released, without a start', async () => {
+  it('adopts the cluster with the generated spec and releases it, without restarting k3s', async () => {
     await report(0, EXISTING)
     const { json } = await specOf('node-1')
     expect(json['spec']).toMatchInlineSnapshot(`
@@ -99,7 +99,7 @@ describe('a k3s that is not from Drover', () => {
     expect(world.coordinator.context.world.clusters.size).toBe(0)
   })
 
-  it('is not adopted through a Drover agent that misreads its settings', async () => {
+  it('refuses adoption through a Drover agent too old to read the settings correctly', async () => {
     await report(0, EXISTING)
     const { json } = await specOf('node-1')
     const { context } = world.coordinator
@@ -113,13 +113,13 @@ describe('a k3s that is not from Drover', () => {
     expect(world.ledger()).toEqual([])
   })
 
-  it('is in the way of a plan that does not take it over', async () => {
+  it("reports a foreign k3s in a plan that doesn't adopt it", async () => {
     await report(0, EXISTING)
     const { json } = await specOf('node-1')
     expect((await planOf(json['spec'], '')).text).toContain('finding.foreign-k3s')
   })
 
-  it('is refused where a host reports none, is in a cluster, or where no server is named', async () => {
+  it('refuses adoption when a host is unknown or has no k3s, or no host is a server', async () => {
     await report(1, { ...EXISTING, role: 'agent', node: 'node-2' })
     expect(await specOf('node-1', 'node-2')).toMatchObject({ status: 409, json: { code: 'k3s.adopt' } })
     expect((await specOf('node-2')).text).toContain('none of these hosts is a server')

@@ -31,7 +31,7 @@ const ask = (path: string): Socket => {
   return socket
 }
 
-it('ends an answer that nobody reads, and lets go of its file', async () => {
+it("closes a response that the client doesn't read, and releases its file", async () => {
   const socket = ask('/file').pause()
   await expect.poll(() => held.ended).toBeUndefined()
   socket.destroy()
@@ -42,6 +42,6 @@ it.each([
   ['has nothing to say', { waits: false, bytes: 0 }, { waits: false, bytes: 8 }],
   ['only now waits', { waits: false, bytes: 0 }, { waits: true, bytes: 8 }],
   ['waited, and was taken', { waits: true, bytes: 0 }, { waits: false, bytes: 8 }],
-])('lets one go on that %s', (_, before, now) => {
+])('keeps a response open that %s', (_, before, now) => {
   expect(isUnread(before, now)).toBe(false)
 })

@@ -9,13 +9,13 @@ afterAll(() => world.coordinator.remove())
 const get = (url: string, accept = '*/*'): Promise<TestAnswer> =>
   call(world.coordinator, `GET ${url}`, { headers: { accept } })
 
-it('the address alone tells a program where to go on', async () => {
+it('GET / links to the OpenAPI document and the health route', async () => {
   const { status, json } = await get('/')
   expect(status).toBe(200)
   for (const place of [json['openapi'], json['health']]) expect((await get(String(place))).status).toBe(200)
 })
 
-it('the description is served to everybody, with the addresses of this coordinator', async () => {
+it("serves the OpenAPI document without a token, with this coordinator's URLs", async () => {
   const { status, json } = await get('/openapi.json')
   expect([status, json['openapi'], json['servers']]).toEqual([
     200,

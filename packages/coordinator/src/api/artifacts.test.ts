@@ -26,7 +26,7 @@ const ask = (line: Parameters<typeof call>[1], body?: object): Promise<TestAnswe
   call(held.coordinator, line, { token: held.token, ...(body === undefined ? {} : { body }) })
 const isThere = (): boolean => existsSync(join(held.coordinator.root, 'artifacts', SHA))
 
-it('removes a file of the cache, once', async () => {
+it('removes a cached file, and returns 404 the second time', async () => {
   expect(await ask(`DELETE /api/v1/artifacts/${SHA}`)).toMatchObject({
     status: 200,
     json: { removed: SHA, usedBy: [] },
@@ -35,7 +35,7 @@ it('removes a file of the cache, once', async () => {
   expect((await ask(`DELETE /api/v1/artifacts/${SHA}`)).status).toBe(404)
 })
 
-it('keeps a file that an open run needs, and says afterwards which clusters use it', async () => {
+it('refuses to remove a file that an open run needs, and later lists the clusters that use it', async () => {
   const { coordinator } = held
   const site = await enrolSite(coordinator)
   const spec = SMALL.replace('a'.repeat(64), SHA)
@@ -51,7 +51,7 @@ it('keeps a file that an open run needs, and says afterwards which clusters use 
   expect((await ask(`DELETE /api/v1/artifacts/${SHA}`)).json).toEqual({ removed: SHA, usedBy: ['home'] })
 })
 
-it('gives hosts the manifests of approved specs by their digest', async () => {
+it('serves the manifests of approved specs by digest', async () => {
   const { coordinator } = held
   await enrolSite(coordinator)
   const manifest = '{ apiVersion: v1, kind: Pod, metadata: { name: web } }'

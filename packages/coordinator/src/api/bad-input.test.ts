@@ -85,14 +85,14 @@ const BODIES: readonly (readonly [number: string, what: string, about: TestCall,
   ],
 ]
 
-describe('bodies', () => {
+describe('request bodies', () => {
   it.each(
     BODIES.map(([number, what, about, answer]) => ({ name: `${number} ${what}`.trim(), about, answer })),
   )('$name', async ({ about, answer }) => {
     expect(await post(about)).toBe(answer)
   })
 
-  it('are refused without an echo of what was sent', async () => {
+  it('rejects an invalid body without echoing its values', async () => {
     const answer = await call(world.coordinator, 'POST /api/v1/tokens', {
       token: world.operator,
       body: { role: 'sesame-open', count: 'sesame-open' },
@@ -118,8 +118,8 @@ const NAMES = [
   '%',
 ]
 
-describe('names (21, 22)', () => {
-  it.each(NAMES)('%j is refused in a body', async (name) => {
+describe('invalid names', () => {
+  it.each(NAMES)('rejects the name %j in a body', async (name) => {
     expect(await post({ body: { replace: name } })).toBe('400 request.invalid')
   })
 
@@ -131,14 +131,14 @@ describe('names (21, 22)', () => {
     'a'.repeat(2000),
     '%d9%a1',
     '%D9%A1',
-  ])('%s is refused in a path', async (name) => {
+  ])('rejects the name %s in a path', async (name) => {
     const answer = await call(world.coordinator, `GET /api/v1/hosts/${name}`, { token: world.operator })
     expect([400, 404, 414]).toContain(answer.status)
     expect(answer.text).not.toContain('passwd')
   })
 })
 
-describe('idempotency keys (23, 29)', () => {
+describe('idempotency keys', () => {
   const approve = (key: string, body: unknown, name = 'nobody'): ReturnType<typeof call> =>
     call(world.coordinator, `POST /api/v1/clusters/${name}/forecast`, {
       token: world.operator,
@@ -146,7 +146,7 @@ describe('idempotency keys (23, 29)', () => {
       headers: { 'idempotency-key': key },
     })
 
-  it('give the first answer again, and refuse another body', async () => {
+  it('replays the first response, and rejects the same key with a different request', async () => {
     const first = await approve('key-00000001', { spec: 'cluster: [' })
     const again = await approve('key-00000001', { spec: 'cluster: [' })
     expect(again.text).toBe(first.text)
@@ -166,13 +166,13 @@ describe('idempotency keys (23, 29)', () => {
   })
 
   it.each(['short', 'a'.repeat(10_240), 'with a space in it', 'tab\tinside'])(
-    '%j is refused',
+    'rejects the key %j',
     async (key) => {
       expect((await approve(key, { spec: 'x' })).json).toMatchObject({ code: 'request.invalid' })
     },
   )
 
-  it('are done once where fifty come at the same time', async () => {
+  it('executes fifty concurrent requests with the same key once', async () => {
     const spec =
       'cluster: fifty\nk3s: { version: v1.36.2+k3s1, origin: file }\nservers: { names: [nobody] }\n'
     const before = await forecasts()
@@ -184,7 +184,7 @@ describe('idempotency keys (23, 29)', () => {
     expect((await forecasts()) - before).toBe(1)
   })
 
-  it('are not looked at where no token was', async () => {
+  it("doesn't store the key of an unauthenticated request", async () => {
     const answer = await call(world.coordinator, 'POST /nothing', {
       body: {},
       headers: { 'idempotency-key': 'key-of-a-stranger' },
@@ -198,7 +198,7 @@ describe('idempotency keys (23, 29)', () => {
     expect(stored).toEqual([])
   })
 
-  it('are not kept where the answer holds a secret', async () => {
+  it("doesn't store a response that contains a secret", async () => {
     const make = (): ReturnType<typeof call> =>
       call(world.coordinator, 'POST /api/v1/tokens', {
         token: world.operator,
@@ -215,7 +215,7 @@ describe('idempotency keys (23, 29)', () => {
     (await world.coordinator.context.db.selectFrom('forecast').select('id').execute()).length
 })
 
-describe('who asks (25, 26)', () => {
+describe('authentication', () => {
   const get = async (headers: Readonly<Record<string, string>>, url = '/api/v1/hosts'): Promise<string> => {
     world.coordinator.clock.advance(61_000)
     const answer = await call(world.coordinator, `GET ${url}`, { headers })
@@ -223,7 +223,7 @@ describe('who asks (25, 26)', () => {
   }
   const bearer = (text: string): Record<string, string> => ({ authorization: text })
 
-  it('is said by one good bearer token and nothing else', async () => {
+  it('accepts only a single valid bearer token', async () => {
     const { operator } = world
     const cases = [
       {},
@@ -246,7 +246,7 @@ describe('who asks (25, 26)', () => {
     expect(await get(bearer(`Bearer ${operator}`))).toBe('200')
   })
 
-  it('is refused with a cookie, from a page of another site, and for a name that is not ours', async () => {
+  it('rejects a token sent with a cookie, a cross-site origin or an unknown Host header', async () => {
     const good = bearer(`Bearer ${world.operator}`)
     expect(await get({ ...good, cookie: 'session=1' })).toBe('400 request.invalid')
     expect(await get({ ...good, origin: 'null' })).toBe('403 auth.forbidden')
@@ -256,7 +256,7 @@ describe('who asks (25, 26)', () => {
     expect(await get({ ...good, origin: 'https://10.0.0.1:8443' })).toBe('200')
   })
 
-  it('counts by the address of the socket, whatever X-Forwarded-For says', async () => {
+  it('counts failed logins by socket address and ignores X-Forwarded-For', async () => {
     world.coordinator.clock.advance(61_000)
     const statuses = []
     for (let count = 0; count < 21; count += 1)
@@ -289,10 +289,10 @@ const send = (text: string): Promise<string> =>
 const head = (line: string, ...headers: readonly string[]): string =>
   [line, 'Host: 127.0.0.1', `Authorization: Bearer ${world.operator}`, ...headers, '', ''].join('\r\n')
 
-describe('broken HTTP (15, 16, 27)', () => {
+describe('malformed HTTP', () => {
   const JSON_TYPE = 'Content-Type: application/json'
 
-  it('is refused and the connection closed', async () => {
+  it('rejects malformed or oversized requests', async () => {
     expect(
       await send(
         `${head('POST /api/v1/tokens HTTP/1.1', JSON_TYPE, 'Content-Length: 2', 'Transfer-Encoding: chunked')}2\r\n{}\r\n0\r\n\r\n`,
@@ -309,7 +309,7 @@ describe('broken HTTP (15, 16, 27)', () => {
     ).toMatch(/^413/)
   })
 
-  it('in other methods and targets than a route has, is refused', async () => {
+  it('rejects unsupported methods and request targets', async () => {
     expect(await send(head('TRACE /api/v1/hosts HTTP/1.1'))).toMatch(/^40[045]/)
     expect(await send(head('CONNECT 127.0.0.1:443 HTTP/1.1'))).toMatch(/^40[045]|^$/)
     expect(await send(head('GET http://attacker.example/api/v1/hosts HTTP/1.1'))).toMatch(/^4/)
@@ -325,8 +325,8 @@ describe('broken HTTP (15, 16, 27)', () => {
   })
 })
 
-describe('what can be made twice (29)', () => {
-  it('is made fifty times without a key', async () => {
+describe('non-idempotent requests', () => {
+  it('creates fifty tokens for fifty requests without an idempotency key', async () => {
     const before = (await readJoinTokens(world.coordinator.context.db)).length
     const answers = await Promise.all(Array.from({ length: 50 }, () => post({ body: {} })))
     expect(new Set(answers)).toEqual(new Set(['201']))

@@ -38,11 +38,11 @@ const trickle = (type: string, line = 'POST /'): Promise<string> =>
     })
   })
 
-it('ends a request whose body does not come', async () => {
+it("responds 408 when the body doesn't arrive in time", async () => {
   expect(await trickle('application/json')).toMatch(/^HTTP\/1\.1 408 /)
 })
 
-it('ends the connection of one that was refused before its body was read, and takes no harm', async () => {
+it('closes the connection of a request rejected before its body was read, and keeps serving', async () => {
   expect(await trickle('image/png')).toMatch(/^HTTP\/1\.1 415 /)
   expect(
     (
@@ -61,7 +61,7 @@ it.each([
   ['PUT /refused', 500],
   ['POST /nowhere', 404],
 ])(
-  'ends the connection of %s, answered with %i, whose body goes on after the answer',
+  'closes the connection when the body of %s continues after the %i response',
   async (line, status) => {
     expect(await trickle('application/octet-stream', line)).toMatch(
       new RegExp(`^HTTP/1\\.1 ${String(status)} `),

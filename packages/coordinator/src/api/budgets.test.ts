@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
 import { createBudgets } from './budgets.ts'
 
-describe('budgets', () => {
+describe('createRateLimiter', () => {
   const budget = { perSecond: 1, burst: 2, says: 'two' }
 
-  it('say how long to wait, in whole seconds', () => {
+  it('reports the wait time in whole seconds', () => {
     const clock = { now: 0 }
     const budgets = createBudgets({ ...budget, perSecond: 0.25 }, () => clock.now)
     budgets.take('a')
@@ -16,7 +16,7 @@ describe('budgets', () => {
     expect(() => budgets.take('a')).not.toThrow()
   })
 
-  it('of one who asks now survive a flood of others', () => {
+  it("keeps an active caller's bucket during a flood of other callers", () => {
     const clock = { now: 0 }
     const budgets = createBudgets({ ...budget, perSecond: 0.001 }, () => clock.now)
     const isRefused = (who: string): boolean => {

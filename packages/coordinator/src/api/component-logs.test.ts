@@ -32,7 +32,7 @@ const answers = (
 const line = (at: number): LogLine => ({ at, text: `line ${String(at)}`, kind: 'sure' })
 const end = { more: false, begins: null }
 
-it('merges the lines of all hosts of a cluster; one that is too old or silent is named and holds up nobody', async () => {
+it('merges the log lines of all hosts, and lists outdated or unreachable hosts without waiting for them', async () => {
   await world.begin()
   await world.until('done')
   const [one, two] = world.site.hosts
@@ -51,7 +51,7 @@ it('merges the lines of all hosts of a cluster; one that is too old or silent is
   expect(ofServers.json).toMatchObject({ lines: [{}, {}], missing: [] })
 })
 
-it('gives up on a host that does not answer, and shows one host alone', async () => {
+it("times out on a host that doesn't reply, and returns the logs of a single host", async () => {
   const [one] = world.site.hosts
   answers(one, { lines: [], end: null })
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })

@@ -47,7 +47,7 @@ const get = (path: string): Promise<number> =>
 const open = (): Promise<number> =>
   new Promise((resolve) => held.coordinator.app.server.getConnections((_error, count) => resolve(count)))
 
-it('holds so many connections for one address and no more, and takes others once one has ended', async () => {
+it('refuses connections above the per-address limit until one closes', async () => {
   const sockets = await Promise.all(Array.from({ length: MOST }, () => hold('GET ')))
   await expect(get('/api/v1/health')).rejects.toMatchObject({ code: 'ECONNRESET' })
   sockets[0]?.destroy()

@@ -117,8 +117,8 @@ const cutAt = async (bytes: number): Promise<void> => {
   sent.destroy()
 }
 
-describe('a copy', () => {
-  it('that comes whole is opened, kept for the coordinator alone, told and listed', async () => {
+describe('backup upload', () => {
+  it('verifies a complete upload, stores it with private permissions, emits an event and lists it', async () => {
     expect((await ask()).json).toEqual({ bytes: 0, total: total(), whole: false })
     expect((await put()).json).toEqual(WHOLE())
     expect(files()).toEqual([`${SNAPSHOT.name}.copy`])
@@ -135,7 +135,7 @@ describe('a copy', () => {
     ])
   })
 
-  it('is given opened to admins alone', async () => {
+  it('serves the decrypted backup only to admins', async () => {
     await put()
     const answer = await world.coordinator.app.inject({
       method: 'GET',
@@ -152,7 +152,7 @@ describe('a copy', () => {
     ).toMatchObject({ status: 404, json: { code: 'copy.unknown' } })
   })
 
-  it('is known again after a new start, by its file', async () => {
+  it('rediscovers a backup from its file after a restart', async () => {
     await put()
     await world.coordinator.stop()
     const { root, clock } = world.coordinator
@@ -162,14 +162,14 @@ describe('a copy', () => {
     ])
   })
 
-  it('can be deleted where no host has the snapshot any more', async () => {
+  it('deletes a backup whose snapshot is no longer on any host', async () => {
     await put()
     expect((await api('DELETE')).json).toEqual({ deleted: SNAPSHOT.name })
     expect(files()).toEqual([])
     expect((await api('DELETE')).json).toMatchObject({ code: 'copy.unknown' })
   })
 
-  it('that was cut in the middle goes on from there, also after a new start', async () => {
+  it('resumes an interrupted upload, even after a restart', async () => {
     await cutAt(700_000)
     expect((await ask()).json).toMatchObject({ bytes: 700_000, whole: false })
     await world.coordinator.stop()
@@ -180,19 +180,19 @@ describe('a copy', () => {
     expect(readFileSync(join(folder(), `${SNAPSHOT.name}.copy`)).equals(world.sealed)).toBe(true)
   })
 
-  it('that had come whole when the coordinator was ended is taken in at the next try', async () => {
+  it('accepts on the next attempt an upload that was complete when the coordinator stopped', async () => {
     await ask()
     await world.coordinator.context.copies.append(SNAPSHOT, 0, Readable.from([world.sealed]))
     expect((await ask()).json).toEqual({ bytes: total() - 1, total: total(), whole: false })
     expect((await put({ from: total() - 1 })).json).toEqual(WHOLE())
   })
 
-  it('may be sent again from an earlier place', async () => {
+  it('accepts an upload that resumes from an earlier offset', async () => {
     await cutAt(700_000)
     expect((await put({ from: 300_000 })).json).toEqual(WHOLE())
   })
 
-  it('that hangs on a dead connection gives way to the next try', async () => {
+  it('replaces an upload that hangs on a dead connection with the next attempt', async () => {
     const headers = {
       authorization: world.order.authorization,
       'content-type': 'application/octet-stream',
@@ -212,7 +212,7 @@ describe('a copy', () => {
   })
 })
 
-describe('a ticket', () => {
+describe('backup tickets', () => {
   const refused = { status: 401, json: { code: 'copy.ticket' } }
 
   it.each<[string, () => string]>([
@@ -228,13 +228,13 @@ describe('a ticket', () => {
     ],
     ['a ticket without a MAC', () => `Ticket ${world.order.id}.`],
     ['two tickets', () => `${world.order.authorization}, ${world.order.authorization}`],
-  ])('%s lets nobody in', async (_what, authorization) => {
+  ])('rejects an upload with %s', async (_what, authorization) => {
     expect(await put({ authorization: authorization() })).toMatchObject(refused)
     expect(await ask(authorization())).toMatchObject(refused)
     expect(files()).toEqual([])
   })
 
-  it('is good for its own snapshot alone', async () => {
+  it('accepts a ticket only for its own snapshot', async () => {
     const other = await orderCopy(
       world.coordinator,
       world.host,
@@ -253,7 +253,7 @@ describe('a ticket', () => {
     if (row !== undefined) patchWorld(held, { orders: [{ ...row, ...to }] })
   }
 
-  it('is good once, and only while its order goes on', async () => {
+  it('accepts a ticket for one upload, and only while its order is open', async () => {
     await put()
     expect(await put()).toMatchObject(refused)
     expect((await ask()).json).toEqual(WHOLE())
@@ -261,13 +261,13 @@ describe('a ticket', () => {
     expect(await ask()).toMatchObject(refused)
   })
 
-  it('of an order of another kind is none', async () => {
+  it('rejects a ticket from an order of another kind', async () => {
     change({ kind: 'snapshot.take' })
     expect(await ask()).toMatchObject(refused)
   })
 })
 
-describe('what does not fit is refused', () => {
+describe('invalid uploads', () => {
   it.each<[string, () => Put]>([
     ['a range behind what is there', () => ({ from: 10 })],
     ['a range of another length', () => ({ range: copyRange(0, world.sealed.length + 1) })],
@@ -281,7 +281,7 @@ describe('what does not fit is refused', () => {
     ],
     ['a body that is shorter than its range', () => ({ body: world.sealed.subarray(0, 100) })],
     ['no range', () => ({ range: '' })],
-  ])('%s', async (_what, about) => {
+  ])('rejects an upload with %s', async (_what, about) => {
     expect(await put(about())).toMatchObject({ status: 409, json: { code: 'copy.range' } })
     expect(files()).toEqual([])
   })
@@ -290,7 +290,7 @@ describe('what does not fit is refused', () => {
     ['a bit flipped', (sealed) => Buffer.from(sealed.map((byte, at) => (at === 5000 ? byte ^ 1 : byte)))],
     ['another head', (sealed) => Buffer.concat([Buffer.from('x'), sealed.subarray(1)])],
     ['zeros', (sealed) => Buffer.alloc(sealed.length)],
-  ])('bytes that do not open: %s; nothing of them stays', async (_what, change) => {
+  ])("rejects and discards an upload that can't be decrypted: %s", async (_what, change) => {
     expect(await put({ body: change(world.sealed) })).toMatchObject({
       status: 422,
       json: { code: 'copy.damaged' },
@@ -299,7 +299,7 @@ describe('what does not fit is refused', () => {
     expect((await put()).json).toEqual(WHOLE())
   })
 
-  it('a copy that another cluster sealed', async () => {
+  it('rejects a backup encrypted for another cluster', async () => {
     const other = await orderCopy(world.coordinator, world.host, snapshotOf(PLAIN, { cluster: 'other' }))
     const frames = sealWhole(other.sealer, PLAIN).subarray(other.sealer.head.length)
     expect(await put({ body: Buffer.concat([world.order.sealer.head, frames]) })).toMatchObject({
@@ -308,7 +308,7 @@ describe('what does not fit is refused', () => {
     })
   })
 
-  it('a snapshot whose bytes are not those that its host reported', async () => {
+  it("rejects a snapshot whose content doesn't match what its host reported", async () => {
     const rotten = Buffer.from(PLAIN.map((byte, at) => (at === 77 ? byte ^ 1 : byte)))
     expect(await put({ body: sealWhole(world.order.sealer, rotten) })).toMatchObject({
       status: 422,
@@ -316,7 +316,7 @@ describe('what does not fit is refused', () => {
     })
   })
 
-  it('another type of body', async () => {
+  it('rejects a body with another content type', async () => {
     expect(await put({ type: 'image/png' })).toMatchObject({ status: 415, json: { code: 'request.media' } })
     expect(await put({ type: 'application/json', body: Buffer.from('{}') })).toMatchObject({
       status: 409,
@@ -324,7 +324,7 @@ describe('what does not fit is refused', () => {
     })
   })
 
-  it('more than the disk holds, before it comes, with what is needed', async () => {
+  it("rejects a backup that doesn't fit on the disk before the upload, stating the space needed", async () => {
     world.free = 300_000_000
     expect((await ask()).status).toBe(200)
     world.free = 268_000_000
@@ -361,7 +361,7 @@ const bytesOf = (
     sent.end()
   })
 
-it('a copy that rots on the coordinator is not given out', async () => {
+it("aborts the download of a backup that is corrupted on the coordinator's disk", async () => {
   await put()
   const path = join(folder(), `${SNAPSHOT.name}.copy`)
   const bytes = readFileSync(path)
@@ -370,8 +370,8 @@ it('a copy that rots on the coordinator is not given out', async () => {
   expect([got.isWhole, got.bytes.equals(PLAIN.subarray(0, 1_048_576))]).toEqual([false, true])
 })
 
-describe('a copy that goes back to a host', () => {
-  it('is given opened for the ticket of an order to fetch it, and for no other', async () => {
+describe('a host fetching a backup', () => {
+  it('serves the decrypted backup only for the ticket of a fetch order', async () => {
     await put()
     const fetch = await orderFetch(world.coordinator, world.host, SNAPSHOT)
     expect(await bytesOf(`${fetch.path}/file`, fetch.authorization)).toEqual({
@@ -385,7 +385,7 @@ describe('a copy that goes back to a host', () => {
     expect((await put({ authorization: fetch.authorization })).status).toBe(401)
   })
 
-  it('must be there', async () => {
+  it("responds 404 when the backup doesn't exist", async () => {
     const fetch = await orderFetch(world.coordinator, world.host, SNAPSHOT)
     expect((await bytesOf(`${fetch.path}/file`, fetch.authorization)).status).toBe(404)
   })

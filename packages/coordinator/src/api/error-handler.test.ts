@@ -23,9 +23,9 @@ const answerTo = async (
 }
 const coded = (code: string): Error => Object.assign(new Error('/var/lib/secret-place: no'), { code })
 
-describe('an error', () => {
+describe('error handler', () => {
   it.each(['SQLITE_FULL', 'SQLITE_IOERR_WRITE', 'SQLITE_READONLY', 'ENOSPC', 'EDQUOT'])(
-    '%s is a full disk: 503, and what to do',
+    'reports %s as a full disk, with 503 and a remedy',
     async (code) => {
       const { status, json, logged } = await answerTo(coded(code))
       expect([status, json['code'], json['remedy'], logged]).toEqual([
@@ -43,13 +43,13 @@ describe('an error', () => {
     'only text',
     { code: 7 },
     Object.assign(new Error('no'), { code: undefined }),
-  ])('that nobody foresaw says nothing of itself, and is logged: %s', async (thrown) => {
+  ])('logs an unexpected error and hides its details from the client: %s', async (thrown) => {
     const { status, json, text, logged } = await answerTo(thrown)
     expect([status, json['code'], logged]).toEqual([500, 'internal', 1])
     expect(text).not.toMatch(/function|secret-place|only text|\.ts/)
   })
 
-  it('of the error table has its status, its remedy and the faults of a spec', async () => {
+  it("responds to a known error with its status and the spec's faults", async () => {
     const fault = { path: 'k3s.version', line: 2, column: 3, value: 'latest', reason: 'no', nearest: null }
     const { status, json, logged } = await answerTo(new FaultsError([fault]))
     expect([status, json['code'], json['message'], json['faults'], logged]).toEqual([
@@ -62,7 +62,7 @@ describe('an error', () => {
     expect((await answerTo(new DroverError('run.not-open', 'no'))).status).toBe(409)
   })
 
-  it('that its route does not declare is logged as a fault', async () => {
+  it("logs an error that its route doesn't declare", async () => {
     const app = fastify()
     const { log, lines } = createQuietLog()
     useErrorHandler(app, log)

@@ -66,7 +66,7 @@ const tell = (host: string): Promise<void> =>
   world.coordinator.context.tell({ at: 1, host, said: say('host.online', { host }) })
 
 describe('server-sent events', () => {
-  it('tell what happens from now on', async () => {
+  it('streams only new events by default', async () => {
     await tell('before')
     const reader = await read('/api/v1/events')
     await tell('after')
@@ -76,7 +76,7 @@ describe('server-sent events', () => {
     reader.close()
   })
 
-  it('go on after the last one that a reader has, each once and in order, however many there were', async () => {
+  it('resumes after Last-Event-ID, sending each event once and in order across pages', async () => {
     for (let count = 0; count < 1205; count += 1) await tell(`host-${String(count)}`)
     const reader = await read('/api/v1/events', { 'last-event-id': '3' })
     for (let count = 0; count < 20; count += 1) await tell('live')
@@ -85,7 +85,7 @@ describe('server-sent events', () => {
     reader.close()
   })
 
-  it('give a long history to a reader that takes it slowly', async () => {
+  it('sends a long history to a slow reader', async () => {
     const { db } = world.coordinator.context
     const said = JSON.stringify(say('host.online', { host: 'x'.repeat(900) }))
     for (let count = 0; count < 12; count += 1)
@@ -109,7 +109,7 @@ describe('server-sent events', () => {
     reader.close()
   })
 
-  it('go to ten readers of one person, and to another one where one of them has left', async () => {
+  it('allows ten streams per user, and another once one closes', async () => {
     const readers = await Promise.all(Array.from({ length: 10 }, () => read('/api/v1/events')))
     const refused = await call(world.coordinator, 'GET /api/v1/events', { token: world.token })
     expect([refused.status, refused.json['code'], refused.headers['retry-after']]).toEqual([

@@ -20,7 +20,7 @@ const tell = async (state: object): Promise<string> => {
   return host.name
 }
 
-it('tells what is so, why it matters and what fixes it, as the plan does', async () => {
+it('reports a failed check with its impact and fix, and the plan has the same finding', async () => {
   const name = await tell({ traits: { controllers: ['cpu', 'cpuset'], bootLine: '/boot/cmdline.txt' } })
   const { checks, ...about } = await checksOf(name)
   expect(about).toMatchObject({ host: name, role: 'server', cluster: null, started: false })
@@ -37,7 +37,7 @@ it('tells what is so, why it matters and what fixes it, as the plan does', async
   expect((await world.forecast()).text).toContain('"finding.controllers"')
 })
 
-it('checks a free host for the role that is asked for', async () => {
+it('checks an unassigned host for the requested role', async () => {
   const name = await tell({ usedPorts: ['tcp/6443 (nginx)'] })
   const resultFor = async (role: string): Promise<unknown> =>
     (await checksOf(name, `?role=${role}`)).checks.find(({ code }) => code === 'finding.used-port')?.result

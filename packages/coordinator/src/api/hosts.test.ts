@@ -4,7 +4,7 @@ import { expect, it } from 'vitest'
 
 const world = useSite()
 
-it('a host answers to its ID too, which is all that it knows of its name here', async () => {
+it('finds a host by its ID as well as its name', async () => {
   const [{ id, name }] = world.site.hosts
   const ask = (route: 'GET' | 'POST', path: string): ReturnType<typeof call> =>
     call(world.coordinator, `${route} /api/v1/hosts/${path}`, { token: world.admin })

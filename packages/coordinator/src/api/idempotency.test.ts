@@ -44,7 +44,7 @@ afterEach(async () => {
 const post = (url: string, key: string): Promise<{ body: string }> =>
   world.app.inject({ method: 'POST', url, headers: { 'idempotency-key': key } })
 
-it('does once what it was asked for, also where who asked hangs up and asks again before it is done', async () => {
+it('executes a request once when the client disconnects and retries before it has finished', async () => {
   const { port } = world.app.server.address() as AddressInfo
   const left = request({
     host: '127.0.0.1',

@@ -14,7 +14,7 @@ import { itemWriter } from './item-writer.ts'
 const writerOf = (name: RouteName): ReturnType<typeof itemWriter> =>
   itemWriter(name, answerForms(ROUTES[name])(API_LEVEL))
 
-it('writes an item of a list as the route for one does, also after a part of it has changed', async () => {
+it('serialises a list item exactly like the single-item route, also after it changes', async () => {
   const coordinator = await startTestCoordinator()
   try {
     const host = makeScriptedHost({ name: 'one', ip: '10.0.0.2' })
@@ -41,7 +41,7 @@ it('writes an item of a list as the route for one does, also after a part of it 
   }
 })
 
-it('refuses what the schema does not allow: all of a short item, of a long one what was stored', () => {
+it('validates the whole item of a short list, and the stored fields in a long list', () => {
   expect(() => writerOf('token.list')?.({ id: 'token-1' })).toThrow("doesn't match the schema")
   expect(() => writerOf('host.list')?.({ inventory: { hardware: 5 } })).toThrow("doesn't match the schema")
   expect(writerOf('run.read')).toBeNull()

@@ -14,7 +14,7 @@ const plan = (more: string, files: object): Promise<TestAnswer> =>
   })
 
 it(
-  'plans and approves a manifest at the size limit and many values, in the worker thread',
+  'plans and approves a spec with a maximum-size manifest and many values, using the worker thread',
   { timeout: 60_000 },
   async () => {
     const manifest = LARGE_MANIFESTS['a large CRD']?.(MAX_MANIFEST) ?? ''
@@ -38,7 +38,7 @@ it("approves a plan whose values, labels and options aren't in alphabetical orde
   expect(await world.approve(planned)).toMatchObject({ status: 201 })
 })
 
-it('names the file and the limit where a manifest is too large', async () => {
+it('names the file and the limit when a manifest is too large', async () => {
   const { json } = await plan(APPS, { 'a.yaml': '#'.repeat(MAX_MANIFEST + 1) })
   expect(json['message']).toMatch(/a\.yaml: is larger than 512 KiB, the limit for a manifest: split it/)
   const both = await plan(APPS, { 'a.yaml': '#'.repeat(MAX_MANIFEST), 'b.yaml': '#'.repeat(MAX_MANIFEST) })

@@ -17,7 +17,7 @@ const levelOf = async (token: string, named?: string, path = 'hosts'): Promise<u
   return answer.status === 200 ? answer.headers['drover-api-level'] : answer.json['code']
 }
 
-it("a request gets the level that it names, else its token's default, else the installation's", async () => {
+it("uses the requested API level, else the token's default, else the installation's", async () => {
   const [admin, other] = [world.admin, await world.coordinator.token('viewer')]
   expect(await levelOf(other)).toBe('3')
   await put('api-level', 2)
@@ -35,13 +35,13 @@ it("a request gets the level that it names, else its token's default, else the i
   expect(await levelOf(other)).toBe('2')
 })
 
-it('a newer client gets the newest level, and a header that is no level is refused', async () => {
+it('gives a newer client the newest API level, and rejects an invalid level header', async () => {
   expect(await levelOf(world.admin, '99')).toBe('3')
   for (const named of ['0', '', 'two', '2, 3', '-1'])
     expect(await levelOf(world.admin, named)).toBe('request.invalid')
 })
 
-it('only an admin sets a level, and only one that exists, for a token that exists', async () => {
+it('lets only an admin set an API level, and rejects unknown levels and tokens', async () => {
   const operator = await world.coordinator.token('operator')
   const refused = [
     await put('api-level', 1, operator),
@@ -53,7 +53,7 @@ it('only an admin sets a level, and only one that exists, for a token that exist
   expect(refused.map(({ status }) => status)).toEqual([403, 403, 400, 400, 404])
 })
 
-it('messages have their text at level 3, in single answers, lists and the live state', async () => {
+it('includes message texts at level 3 in single responses, lists and the overview', async () => {
   const run = await world.begin()
   await world.coordinator.plan()
   for (const path of [`runs/${run}`, 'runs', 'clusters', 'live']) {
@@ -67,7 +67,7 @@ it('messages have their text at level 3, in single answers, lists and the live s
   }
 })
 
-it('a released drover command that could not read the answer is told how to lower the level', async () => {
+it("tells an older CLI that can't parse the response how to lower the API level", async () => {
   await world.coordinator.app.listen({ host: '127.0.0.1', port: 0 })
   const { port } = world.coordinator.app.server.address() as AddressInfo
   const ask = (more: object = {}): Promise<string> =>
@@ -92,7 +92,7 @@ it('a released drover command that could not read the answer is told how to lowe
   expect(await ask()).toBe('[]')
 })
 
-it('openapi.json describes open answers and strict requests', async () => {
+it('openapi.json describes responses as extensible and requests as strict', async () => {
   const { json } = await call(world.coordinator, 'GET /openapi.json')
   const { schemas } = json['components'] as { schemas: Record<string, unknown> }
   const closed = Object.keys(schemas).filter((name) =>

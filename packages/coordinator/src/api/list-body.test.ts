@@ -5,12 +5,12 @@ import { listBody } from './list-body.ts'
 const itemsOf = (count: number, text = 'ä'): string[] =>
   Array.from({ length: count }, (_, id) => JSON.stringify({ id, text: text.repeat(1000) }))
 
-it.each([0, 1, 20, 33, 100, 999])('writes a list of %i items', (count) => {
+it.each([0, 1, 20, 33, 100, 999])('builds a JSON array of %i items', (count) => {
   const items = itemsOf(count, '€')
   expect(listBody(items, new EventEmitter()).toString()).toBe(`[${items.join(',')}]`)
 })
 
-it('writes over a long answer when that has gone out, and not before', () => {
+it("reuses a long response's buffer only after that response has finished", () => {
   const [first, second] = [new EventEmitter(), new EventEmitter()]
   const [one, other] = [itemsOf(100, 'a'), itemsOf(90, 'b')]
   const gone = listBody(one, first)

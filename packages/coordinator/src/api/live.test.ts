@@ -37,7 +37,7 @@ const follow = async (first: Live, token: string): Promise<{ live: Live | null }
 }
 const content = (live: Live | null): unknown => live && [live.clusters, live.hosts]
 
-it('changes lead to the picture that a new reader gets, also those from before the stream began', async () => {
+it('applying the streamed changes, including missed ones, gives the same overview as a fresh read', async () => {
   const first = await read()
   await world.approve(await world.forecast(LARGE))
   await step(world.coordinator, world.site)
@@ -53,7 +53,7 @@ it('changes lead to the picture that a new reader gets, also those from before t
   await expect.poll(() => content(seen.live)).toEqual(last)
 })
 
-it('has no ages: a second of silence changes nothing', async () => {
+it("the overview doesn't change when only time passes", async () => {
   await bringUp()
   await step(world.coordinator, world.site)
   const { seq } = await read()
@@ -61,7 +61,7 @@ it('has no ages: a second of silence changes nothing', async () => {
   expect((await read()).seq).toBe(seq)
 })
 
-it('shows a token for one cluster nothing of other hosts', async () => {
+it('hides other hosts from a cluster-scoped token', async () => {
   await bringUp()
   const token = await world.coordinator.token('viewer', { cluster: 'home' })
   const seen = await follow(await read(token), token)
@@ -73,7 +73,7 @@ it('shows a token for one cluster nothing of other hosts', async () => {
   expect((await read(token)).hosts).toHaveLength(4)
 })
 
-it('has a token for one cluster begin anew where a host has left that meanwhile', async () => {
+it('makes a cluster-scoped token reload the overview when a host has left its cluster', async () => {
   await bringUp()
   const token = await world.coordinator.token('viewer', { cluster: 'home' })
   const { seq } = await read(token)
@@ -84,13 +84,13 @@ it('has a token for one cluster begin anew where a host has left that meanwhile'
   ).toBe(410)
 })
 
-it("refuses to go on from a picture that it doesn't know", async () => {
+it('rejects resuming from an unknown sequence number', async () => {
   expect(
     (await call(world.coordinator, 'GET /api/v1/live/changes?after=7', { token: world.admin })).json['code'],
   ).toBe('live.gone')
 })
 
-it("doesn't say that a cluster matches its spec while it has no plan, or one that a finding stops", async () => {
+it("doesn't report a cluster as matching its spec when its round is missing or has a fatal finding", async () => {
   await bringUp()
   await step(world.coordinator, world.site)
   const differs = async (): Promise<unknown> => (await read()).clusters[0]?.differs

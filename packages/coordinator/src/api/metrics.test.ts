@@ -6,7 +6,7 @@ import { expect, it } from 'vitest'
 
 const world = useSite()
 
-it('count hosts by state, and have no sample of what there is none of', async () => {
+it("counts hosts by state, and omits metrics that don't apply", async () => {
   await world.begin()
   await world.until('done')
   for (const host of world.site.hosts.slice(1)) await cutHost(world.coordinator, host)
@@ -25,7 +25,7 @@ it('count hosts by state, and have no sample of what there is none of', async ()
   expect(lines.filter((line) => /^drover_(etcd|restore|receiver)/.test(line))).toEqual([])
 })
 
-it('need no token from the networks of the settings, and nothing else is open there', async () => {
+it('serves only the metrics without a token to the configured networks', async () => {
   const from = async (metricsFrom: readonly string[], path = '/metrics'): Promise<number> => {
     Object.assign(world.coordinator.context.settings, { metricsFrom })
     return (await call(world.coordinator, `GET ${path}`)).status

@@ -10,21 +10,21 @@ const get = async (url: string): Promise<unknown> => {
   return status === 200 ? (JSON.parse(text) as unknown) : `${String(status)} ${String(json['message'])}`
 }
 
-it('?limit= gives the beginning of a list', async () => {
+it('?limit= returns the first items of a list', async () => {
   expect(await get('/api/v1/hosts')).toHaveLength(2)
   expect(await get('/api/v1/hosts?limit=1')).toMatchObject([{ name: 'node-1' }])
   expect(await get('/api/v1/hosts?limit=5')).toHaveLength(2)
   expect(await get('/api/v1/hosts?limit=0')).toBe('400 /limit: must be a whole number from 1 to 999999')
 })
 
-it('counts what the caller may see', async () => {
+it('?limit= counts only the items that the caller may see', async () => {
   await world.begin()
   const token = await world.coordinator.token('viewer', { cluster: 'home' })
   const { text } = await call(world.coordinator, 'GET /api/v1/hosts?limit=1', { token })
   expect(JSON.parse(text)).toHaveLength(1)
 })
 
-it('refuses a parameter that does nothing, and names those that there are', async () => {
+it('rejects an unknown or repeated query parameter and lists the valid ones', async () => {
   expect(await get('/api/v1/hosts?limt=1')).toBe(
     '400 there is no query parameter "limt": this route has limit',
   )
@@ -39,7 +39,7 @@ it('refuses a parameter that does nothing, and names those that there are', asyn
   )
 })
 
-it('pages of runs go on after the run that one names', async () => {
+it('?before= continues the list of runs after the given run', async () => {
   const first = await world.begin()
   await world.until('done')
   const second = await world.approve(await world.forecast(`${SMALL}options: { debug: true }\n`))

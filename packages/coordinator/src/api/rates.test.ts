@@ -32,8 +32,8 @@ const counts = (statuses: readonly number[]): Record<number, number> =>
 
 const SPEC = 'cluster: home\nk3s: { version: v1.36.2+k3s1, origin: file }\nservers: { names: [nobody] }\n'
 
-describe('a person', () => {
-  it('makes 300 requests at once and five a second from then on, whatever they are answered; another one is not touched', async () => {
+describe('per-user rate limits', () => {
+  it('allows a burst of 300 requests and then five per second, regardless of status or other users', async () => {
     const coordinator = await begin(API_LIMITS)
     const [token, other] = [
       await coordinator.token('viewer'),
@@ -50,7 +50,7 @@ describe('a person', () => {
     expect(counts(await many(6, get))).toEqual({ 404: 5, 429: 1 })
   })
 
-  it('has one budget, however many tokens', async () => {
+  it("shares one budget among all of a user's tokens", async () => {
     const coordinator = await begin(API_LIMITS)
     const [one, two] = [
       await coordinator.token('viewer', { owner: 'ada' }),
@@ -60,7 +60,7 @@ describe('a person', () => {
     expect((await call(coordinator, 'GET /api/v1/hosts', { token: two })).status).toBe(429)
   })
 
-  it('is counted before it is told that its role does not do', async () => {
+  it('counts requests that are rejected with 403', async () => {
     const coordinator = await begin(API_LIMITS)
     const token = await coordinator.token('viewer')
     const ask = (): Promise<TestAnswer> =>
@@ -68,7 +68,7 @@ describe('a person', () => {
     expect(counts(await many(301, ask))).toEqual({ 403: 300, 429: 1 })
   })
 
-  it('plans 30 times at once and every two seconds from then on, and may still look', async () => {
+  it('allows a burst of 30 plans and then one every two seconds, without blocking reads', async () => {
     const coordinator = await begin(only('plan'))
     const token = await coordinator.token('operator')
     const plan = (): Promise<TestAnswer> =>
@@ -85,7 +85,7 @@ describe('a person', () => {
     expect(counts(await many(2, plan))).toEqual({ 201: 1, 429: 1 })
   })
 
-  it('makes 60 install lines an hour; what is refused for its own sake does not count', async () => {
+  it('allows 60 join commands per hour, not counting invalid requests', async () => {
     const coordinator = await begin(only('join-token'))
     const token = await coordinator.token('operator')
     const make = (body: unknown): Promise<TestAnswer> =>
@@ -96,7 +96,7 @@ describe('a person', () => {
     expect(counts(await many(61, () => make({})))).toEqual({ 201: 60, 429: 1 })
   })
 
-  it('asks in vain for the kubeconfig of a cluster that is not there yet as often as it likes', async () => {
+  it("doesn't count kubeconfig requests for a cluster that doesn't exist yet", async () => {
     const coordinator = await begin(only('kubeconfig'))
     const token = await coordinator.token('admin')
     const sealTo = 'A'.repeat(43)
@@ -110,8 +110,8 @@ describe('a person', () => {
   })
 })
 
-describe('an address that nobody vouches for', () => {
-  it('has a budget of its own for what is public and for what is not there', async () => {
+describe('unauthenticated requests', () => {
+  it('have a per-address budget for public and unknown routes, separate from users and downloads', async () => {
     const coordinator = await begin(API_LIMITS)
     expect(counts(await many(150, () => call(coordinator, 'GET /api/v1/health')))).toEqual({ 200: 150 })
     expect(counts(await many(151, () => call(coordinator, 'GET /nothing')))).toEqual({ 404: 150, 429: 1 })

@@ -11,7 +11,7 @@ const get = async (path: string, token = world.admin): Promise<unknown> =>
   (await call(world.coordinator, `GET /api/v1/${path}`, { token })).json
 const lines = async () => AuditEntrySchema.array().parse(await get('audit'))
 
-it('writes who asks before it is done, then how it ended, in one chain', async () => {
+it('logs each request before it runs and its outcome afterwards, in one hash chain', async () => {
   const plan = await world.forecast()
   const { id, hash } = plan.json
   const approve = `POST /api/v1/forecasts/${String(id)}/approve` as const
@@ -36,7 +36,7 @@ it('writes who asks before it is done, then how it ended, in one chain', async (
   expect(all.map((line, at) => findBreak(all[at - 1] ?? null, line)).filter(Boolean)).toEqual([])
 })
 
-it("doesn't do what it can't write down", async () => {
+it("doesn't execute a request when its audit entry can't be written", async () => {
   const plan = await world.forecast()
   await sql`create trigger no before insert on audit begin select raise(abort, 'no'); end`.execute(
     world.coordinator.context.db,
@@ -44,7 +44,7 @@ it("doesn't do what it can't write down", async () => {
   expect([(await world.approve(plan)).status, world.coordinator.context.world.runs.size]).toEqual([500, 0])
 })
 
-it('keeps the last line from before the time that it lets go of', async () => {
+it('keeps the last entry before the cutoff when pruning', async () => {
   const { context, clock } = world.coordinator
   await world.forecast()
   clock.advance(1_000)
@@ -53,7 +53,7 @@ it('keeps the last line from before the time that it lets go of', async () => {
   expect((await lines()).map(({ seq }) => seq)).toEqual([2, 3, 4])
 })
 
-it('reads back with the events, page by page, each line once; for one cluster only its own', async () => {
+it('pages through audit entries and events without duplicates, filtered for a cluster-scoped token', async () => {
   await world.begin()
   await world.until('done')
   for (let time = 0; time < 110; time += 1)

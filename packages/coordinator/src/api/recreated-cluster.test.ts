@@ -71,8 +71,8 @@ const firstEvents = async (token: string): Promise<string> => {
   return text
 }
 
-describe('a cluster that has the name of a deleted one', () => {
-  it('has none of its history', async () => {
+describe('a new cluster with the name of a deleted one', () => {
+  it("doesn't inherit the deleted cluster's runs, plans, requests or events", async () => {
     const old = await create()
     const plan = String((await api(`GET runs/${old}`)).json['forecast'])
     const request = String((await api('POST clusters/home/snapshots', world.admin, {})).json['id'])
@@ -98,7 +98,7 @@ describe('a cluster that has the name of a deleted one', () => {
     expect((await api('GET log')).text).toContain(plan)
   })
 
-  it('has none of its tokens, but those that were made for its name in advance', async () => {
+  it("doesn't inherit the deleted cluster's tokens, but keeps join tokens created for its name in advance", async () => {
     const join = (of: string): Promise<TestAnswer> =>
       api('POST tokens', world.admin, { cluster: 'home', labels: { of } })
     const valid = async (): Promise<unknown[]> =>
@@ -122,7 +122,7 @@ describe('a cluster that has the name of a deleted one', () => {
     expect(JSON.parse((await api('GET access', await tenant('next'))).text)).toMatchObject([{ name: 'next' }])
   })
 
-  it('neither sees, restores nor prunes its backups, also after a restart', async () => {
+  it("doesn't list, restore or prune the deleted cluster's backups, even after a restart", async () => {
     await create()
     const old = await backUp('snapshot-old', world.coordinator.clock.now() + 60_000)
     await recreate()
@@ -153,7 +153,7 @@ describe('a cluster that has the name of a deleted one', () => {
 })
 
 describe('an admin of all clusters', () => {
-  it('downloads and deletes the backup of an earlier cluster, also where the present one has its name', async () => {
+  it("can download and delete an earlier cluster's backup, even if the current cluster has one of the same name", async () => {
     await create()
     const old = await backUp('before-etcd-1')
     await recreate()
@@ -171,7 +171,7 @@ describe('an admin of all clusters', () => {
     )
   })
 
-  it('restores the backup of an earlier cluster by its name, with a warning', async () => {
+  it("can restore an earlier cluster's backup by name, with a warning", async () => {
     await create()
     const { content, ...old } = await backUp('snapshot-old')
     await recreate()
@@ -185,7 +185,7 @@ describe('an admin of all clusters', () => {
   })
 })
 
-it('restore --onto gives a token for one cluster the same answer for every host', async () => {
+it('restore --onto gives a cluster-scoped token the same 403 for every host name', async () => {
   await create()
   await enrolHost(world.coordinator, makeScriptedHost({ name: 'spare', ip: '10.0.0.22' }))
   const token = await tenant('tenant')

@@ -8,8 +8,8 @@ import { ERRORS } from '@drover/protocol'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { forApi } from './remedy.ts'
 
-describe('advice for those who call the API', () => {
-  it('names the route that does what the command does', () => {
+describe('rewriteRemedyForApi', () => {
+  it('replaces a CLI command with the equivalent route', () => {
     expect(forApi('Fix what it names, then run `drover retry`.')).toBe(
       'Fix what it names, then send `POST /api/v1/runs/:id/retry`.',
     )
@@ -21,16 +21,16 @@ describe('advice for those who call the API', () => {
     )
   })
 
-  it('names a command only where no route does the same', () => {
+  it('keeps a CLI command only when no route is equivalent', () => {
     const left = Object.values(ERRORS).flatMap(({ remedy }) => forApi(remedy).match(/\bdrover [a-z]+/g) ?? [])
     expect([...new Set(left)].toSorted()).toEqual(['drover init', 'drover login'])
   })
 })
 
-describe('the remedy of an answer', () => {
+describe('remedy in an error response', () => {
   const world = useSite()
 
-  it('speaks of routes to a program, and of commands to the drover command, which sends no User-Agent', async () => {
+  it('names routes for clients with a User-Agent, and commands for the CLI', async () => {
     const { app, context } = world.coordinator
     await app.listen({ host: '127.0.0.1', port: 0 })
     const { port } = app.server.address() as AddressInfo

@@ -25,13 +25,13 @@ const work = (...tokens: readonly string[]): Promise<boolean[]> =>
   )
 
 describe('an operator', () => {
-  it("can't remove an admin token, although it has the same name", async () => {
+  it("can't revoke an admin token with the same owner name", async () => {
     const operator = await create({ role: 'operator' })
     expect((await remove(idOf(world.admin), operator)).json).toMatchObject({ code: 'auth.forbidden' })
     expect(await work(world.admin)).toEqual([true])
   })
 
-  it("can remove an operator's join token, but not an admin's", async () => {
+  it("can revoke an operator's join token, but not an admin's", async () => {
     const [operator, other] = [
       await create({ role: 'operator' }),
       await create({ role: 'operator', name: 'bob' }),
@@ -45,8 +45,8 @@ describe('an operator', () => {
   })
 })
 
-describe('removing a token', () => {
-  it('ends its twins, and names the tokens that were created with it', async () => {
+describe('revoking a token', () => {
+  it('also revokes tokens rotated from it, and reports tokens created with it', async () => {
     const leaked = await create({ role: 'operator', name: 'anna' })
     const twin = await rotate(leaked)
     const [second, child] = [await rotate(twin), await create({ role: 'viewer', name: 'eve' }, leaked)]
@@ -59,7 +59,7 @@ describe('removing a token', () => {
     expect(await work(leaked, twin, second, child)).toEqual([false, false, false, true])
   })
 
-  it('ends its twin even if it has been ended before', async () => {
+  it('revokes a token rotated from it even if it was already revoked', async () => {
     const leaked = await create({ role: 'operator', name: 'anna' })
     const twin = await rotate(leaked)
     await end(leaked)
@@ -67,18 +67,18 @@ describe('removing a token', () => {
     expect([await work(twin), (await remove(idOf(leaked))).status]).toEqual([[false], 404])
   })
 
-  it('names the token that it is a twin of', async () => {
+  it('reports the token that it was rotated from', async () => {
     const first = await create({ role: 'operator', name: 'anna' })
     expect((await remove(idOf(await rotate(first)))).json).toMatchObject({ related: [idOf(first)] })
   })
 
-  it('spares the twin that asks for it', async () => {
+  it('spares the rotated token that makes the request', async () => {
     const twin = await rotate(world.admin)
     expect([(await remove(idOf(world.admin), twin)).status, await work(twin)]).toEqual([200, [true]])
   })
 })
 
-it("replacing one's own token ends the twins that were made from it earlier", async () => {
+it("revoking the caller's own token also revokes all but its newest rotation", async () => {
   const leaked = await create({ role: 'operator', name: 'anna' })
   const [earlier, own] = [await rotate(leaked), await rotate(leaked)]
   const later = await rotate(earlier)

@@ -59,12 +59,12 @@ const ask = async ({ method, path }: Route, token?: string): Promise<number> => 
 }
 
 describe('every route', () => {
-  it('is served', () => {
+  it('is registered with the server', () => {
     const { app } = world.coordinator
     expect(routes.filter(({ method, path }) => !app.hasRoute({ method, url: path }))).toEqual([])
   })
 
-  it('refuses whoever has no good token, unless it is public', async () => {
+  it('responds 401 without a valid token, unless the route is public', async () => {
     for (const route of routes) {
       for (const [what, token] of Object.entries(world.bad)) {
         const isRefused = (await ask(route, token)) === 401
@@ -73,7 +73,7 @@ describe('every route', () => {
     }
   })
 
-  it('lets in the roles that have its right, and answers 403 to the others', async () => {
+  it("admits the roles that have the route's right, and responds 403 to the others", async () => {
     for (const route of routes.filter(({ gives, right }) => gives !== 'events' && right !== 'ticket')) {
       for (const role of ROLES) {
         // This route revokes the token that calls it, so use a fresh one.
@@ -92,7 +92,7 @@ describe('every route', () => {
 })
 
 describe('rights', () => {
-  it('grant secrets and settings to admins alone', () => {
+  it('only admins have the secret and admin rights', () => {
     const rights: readonly Right[] = ['public', 'read', 'operate', 'secret', 'admin']
     expect(
       Object.fromEntries(ROLES.map((role) => [role, rights.filter((right) => hasRight(role, right))])),
@@ -104,7 +104,7 @@ describe('rights', () => {
     })
   })
 
-  it('of a route beside the table fail the boot', () => {
+  it("startup fails for a route that isn't in the route table", () => {
     const app = fastify() as unknown as Api
     useRights(app, world.coordinator.context)
     expect(() => app.get('/forgotten', () => 'hello')).toThrow('GET /forgotten is not in the table of routes')
@@ -112,7 +112,7 @@ describe('rights', () => {
 })
 
 describe('failed tokens', () => {
-  it('block their address for a quarter of an hour after twenty, also for a good token', async () => {
+  it('blocks an address for 15 minutes after twenty failures, even for a valid token', async () => {
     const { coordinator, tokens } = world
     coordinator.clock.advance(61_000)
     const statuses: number[] = []

@@ -15,7 +15,7 @@ const statusOf = async (
 ): Promise<number> => (await call(world.coordinator, line, about)).status
 const trade = (link: string) => call(world.coordinator, 'POST /api/v1/session', { body: { link } })
 
-it('a link works once, and for a minute', async () => {
+it('a sign-in link works once and expires after a minute', async () => {
   const [first, second] = [
     await linkFor(world.coordinator, world.admin),
     await linkFor(world.coordinator, world.admin),
@@ -28,7 +28,7 @@ it('a link works once, and for a minute', async () => {
   expect((await trade(second)).status).toBe(410)
 })
 
-it('takes cookie and key together, from its own page, and never beside a token', async () => {
+it('a session needs both cookie and key, from the same origin, and no bearer token', async () => {
   const [{ headers }, other] = [
     await signIn(world.coordinator, world.admin),
     await signIn(world.coordinator, world.admin),
@@ -45,7 +45,7 @@ it('takes cookie and key together, from its own page, and never beside a token',
   expect(all).toEqual([200, 401, 401, 403, 403, 400])
 })
 
-it("gets no secret but the install line, even as an admin's", async () => {
+it("a web session, even an admin's, gets no secret except the join command", async () => {
   const page = await signIn(world.coordinator, world.admin)
   const secret = Object.entries<Route>(ROUTES).filter(
     ([, { right, answersSecret }]) => right === 'secret' || (answersSecret && right !== 'public'),
@@ -59,7 +59,7 @@ it("gets no secret but the install line, even as an admin's", async () => {
     expect(await statusOf({ ...page, body: {} }, line)).toBe(403)
 })
 
-it('ends after 30 min without input and after 12 h with it; a wall display only reads, and stays', async () => {
+it('a session expires after 30 idle minutes or 12 hours, but a read-only wall display stays signed in', async () => {
   const { coordinator, admin } = world
   const [idle, used, wall] = [
     await signIn(coordinator, admin),
@@ -81,7 +81,7 @@ it('ends after 30 min without input and after 12 h with it; a wall display only 
   expect(await statusOf({ ...wall, body: {} }, 'POST /api/v1/tokens')).toBe(403)
 })
 
-it("ends when somebody signs out, and with its token; that doesn't lock the address", async () => {
+it("a session ends on sign-out or with its token, and reusing it doesn't block the address", async () => {
   const [one, other] = [
     await signIn(world.coordinator, world.admin),
     await signIn(world.coordinator, world.admin),
@@ -93,7 +93,7 @@ it("ends when somebody signs out, and with its token; that doesn't lock the addr
   expect(await statusOf(other)).toBe(401)
 })
 
-it('lets an address try five links a minute', async () => {
+it('limits an address to five sign-in attempts per minute', async () => {
   const coordinator = await startTestCoordinator({ limits: API_LIMITS })
   onTestFinished(coordinator.remove)
   const all = []

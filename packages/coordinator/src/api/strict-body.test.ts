@@ -23,12 +23,12 @@ it.each([
   ['UTF-8 with a mark', Buffer.from(`\uFEFF${SPEC}`)],
   ['UTF-16', Buffer.from(`\uFEFF${SPEC}`, 'utf16le')],
   ['Windows-1252', Buffer.from(SPEC, 'latin1')],
-])('reads a spec that was saved in %s', async (_, raw) => {
+])('reads a spec encoded as %s', async (_, raw) => {
   const [status, text] = await forecast(raw)
   expect([status, text]).toEqual([422, expect.stringContaining('größe')])
 })
 
-it('takes YAML only where a spec is wanted', async () => {
+it("rejects YAML on a route that doesn't take a spec", async () => {
   const about = { token: world.token, raw: 'count: 1', headers }
   const answer = await call(world.coordinator, 'POST /api/v1/tokens', about)
   expect([answer.status, answer.json['code']]).toEqual([415, 'request.media'])

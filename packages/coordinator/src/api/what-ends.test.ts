@@ -23,7 +23,7 @@ const tellCertificates = async (end: number): Promise<void> => {
   )
 }
 
-it('a cluster tells when its certificates end, and what it runs', async () => {
+it("reports a cluster's certificate expiry dates and running versions", async () => {
   await site.begin()
   await site.until('done')
   const end = site.coordinator.context.now() + 20 * DAY

@@ -81,8 +81,8 @@ const stored = async (): Promise<unknown> => {
   return Promise.all(tables.map((table) => db.selectFrom(table).selectAll().execute()))
 }
 
-describe.each(API_ROLES)('%s with a token for another cluster', (role: ApiRole) => {
-  it('gets nothing of this one, by any route, and changes nothing of it', async () => {
+describe.each(API_ROLES)('%s token scoped to another cluster', (role: ApiRole) => {
+  it("can't read or change this cluster through any route", async () => {
     const own = { token: await world.coordinator.token(role, { cluster: 'other' }) }
     const before = await stored()
     for (const [name, route] of guarded) {
@@ -100,8 +100,8 @@ describe.each(API_ROLES)('%s with a token for another cluster', (role: ApiRole) 
   })
 })
 
-describe('a token for one cluster', () => {
-  it('reads all that belongs to it', async () => {
+describe('a cluster-scoped token', () => {
+  it('can read every resource of its cluster', async () => {
     const token = await world.coordinator.token('viewer', { cluster: 'home' })
     for (const [name, route] of guarded.filter(
       ([, { method, right, about }]) => method === 'GET' && right === 'read' && about !== 'site',
@@ -122,7 +122,7 @@ describe('a token for one cluster', () => {
     ]).toEqual([['node-1'], ['home'], ['home'], [world.home['token'], expect.any(String)]])
   })
 
-  it('plans with the hosts of its cluster alone, and approves no plan that takes others in', async () => {
+  it("plans only with its cluster's hosts, and can't approve a plan that adds others", async () => {
     const token = await world.coordinator.token('operator', { cluster: 'home' })
     const grown = { spec: `${specOf('home', 'node-1')}agents: { select: { role: worker } }\n` }
     const plan = 'POST /api/v1/clusters/home/forecast'

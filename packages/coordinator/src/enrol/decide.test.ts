@@ -54,8 +54,8 @@ const findings = (name: string): string[] =>
     .filter((host) => host.name === name)
     .flatMap((host) => host.findings.map((said) => said.code))
 
-describe('a token of one use', () => {
-  it('lets exactly one of 200 hosts in that come at the same time', async () => {
+describe('a single-use join token', () => {
+  it('admits exactly one of 200 concurrent hosts', async () => {
     const id = await join()
     const decisions = await Promise.all(Array.from({ length: 200 }, () => enrol(makeHost(), id)))
     expect(decisions.filter((decision) => decision.ok)).toHaveLength(1)
@@ -65,7 +65,7 @@ describe('a token of one use', () => {
     expect(world.coordinator.context.world.hosts.size).toBe(1)
   })
 
-  it('is spent once by a host that did not get the answer, or lost its record, and asks again', async () => {
+  it('is consumed only once by a host that retries after losing the response or its record', async () => {
     const id = await join({ count: 2 })
     const host = makeHost()
     const first = await enrol(host, id)
@@ -78,8 +78,8 @@ describe('a token of one use', () => {
   })
 })
 
-describe('a token of 20 uses', () => {
-  it('lets exactly 20 of 200 hosts of one name in, each with a name of its own', async () => {
+describe('a join token with 20 uses', () => {
+  it('admits exactly 20 of 200 hosts with the same hostname, each under a unique name', async () => {
     const id = await join({ count: 20 })
     const decisions = await Promise.all(
       Array.from({ length: 200 }, () => enrol(makeHost({ hostname: 'debian' }), id)),
@@ -91,8 +91,8 @@ describe('a token of 20 uses', () => {
   })
 })
 
-describe('a token is refused', () => {
-  it('when nobody made it, when it has ended, and when it was revoked', async () => {
+describe('join token validation', () => {
+  it('refuses an unknown, expired or revoked token', async () => {
     expect(await enrol(makeHost(), 'aaaaaaaaaa')).toMatchObject({ ok: false, code: 'token-refused' })
     const short = await join({ forMinutes: 1 })
     world.coordinator.clock.advance(MINUTE)
@@ -103,7 +103,7 @@ describe('a token is refused', () => {
     expect(names()).toEqual([])
   })
 
-  it('when who made it has no right to make one any more', async () => {
+  it('refuses a token whose creator has lost the right to create one', async () => {
     const person = await world.coordinator.token('operator', { owner: 'gone-tomorrow' })
     const made = await call(world.coordinator, 'POST /api/v1/tokens', { token: person, body: {} })
     await world.coordinator.context.db
@@ -117,7 +117,7 @@ describe('a token is refused', () => {
     })
   })
 
-  it('as a line for more than 50 hosts, unless an admin makes it', async () => {
+  it('requires an admin to create a token for more than 50 hosts', async () => {
     expect((await makeLine({ count: 51 })).json).toMatchObject({ code: 'auth.forbidden' })
     const admin = await world.coordinator.token('admin')
     expect(
@@ -126,17 +126,17 @@ describe('a token is refused', () => {
   })
 })
 
-describe('a host waits for approval', () => {
+describe('hosts pending approval', () => {
   const state = (): string | undefined => [...world.coordinator.context.world.hosts.values()][0]?.state
 
-  it('where it comes from outside the CIDR of its token', async () => {
+  it("marks a host as pending when it connects from outside the token's CIDRs", async () => {
     const id = await join({ count: 3, cidr: ['10.0.0.0/24', 'fd00::/64'] })
     expect(await enrol(makeHost(), id, '::ffff:10.0.0.9')).toMatchObject({ ok: true, state: 'active' })
     expect(await enrol(makeHost(), id, 'fd00::9')).toMatchObject({ ok: true, state: 'active' })
     expect(await enrol(makeHost(), id, '10.0.1.9')).toMatchObject({ ok: true, state: 'pending' })
   })
 
-  it('where the token says so, gets no order meanwhile, and is let in by name', async () => {
+  it('keeps a host pending for a manual-approval token until it is approved by name', async () => {
     const host = makeHost()
     expect(await enrol(host, await join({ approve: 'manual' }))).toMatchObject({ ok: true, state: 'pending' })
     const shown = await call(world.coordinator, 'POST /api/v1/hosts/host-1/approve', {
@@ -156,22 +156,22 @@ const machine = (id: string, uuid: string): HelloFacts['machine'] => ({
   macs: sha(uuid),
 })
 
-describe('machines that look alike', () => {
-  it('are two hosts with a finding where only the machine-id is the same: a cloned template', async () => {
+describe('detecting cloned and reinstalled machines', () => {
+  it('enrols two hosts with a finding when only the machine-id matches', async () => {
     const id = await join({ count: 2 })
     await enrol(makeHost({ hostname: 'one', machine: machine('a', 'x') }), id)
     await enrol(makeHost({ hostname: 'two', machine: machine('a', 'y') }), id)
     expect([names(), findings('one'), findings('two')]).toEqual([['one', 'two'], [], ['host.same-machine']])
   })
 
-  it('are told apart where the whole machine is the same under a new key: a reinstalled one', async () => {
+  it('reports a reinstalled host when the same machine enrols with a new key', async () => {
     const id = await join({ count: 2 })
     await enrol(makeHost({ hostname: 'one', machine: machine('a', 'x') }), id)
     await enrol(makeHost({ hostname: 'one', machine: machine('a', 'x') }), id)
     expect([names(), findings('one-2')]).toEqual([['one', 'one-2'], ['host.reinstalled']])
   })
 
-  it('are one reinstalled machine, too, where the board has no product uuid', async () => {
+  it('detects a reinstalled host when the board has no product UUID', async () => {
     const id = await join({ count: 3 })
     const bare = { ...machine('a', 'x'), productUuid: null }
     await enrol(makeHost({ hostname: 'one', machine: bare }), id)
@@ -183,7 +183,7 @@ describe('machines that look alike', () => {
     ])
   })
 
-  it('take the place of a reinstalled host by a line that says so: its name, its labels, and its key is refused', async () => {
+  it("a replacement token transfers the old host's name and labels and revokes its key", async () => {
     const old = makeHost({ hostname: 'one', machine: machine('a', 'x') })
     await enrol(old, await join({ labels: { site: 'a' } }))
     const fresh = makeHost({ hostname: 'debian', machine: machine('a', 'x') })
@@ -197,7 +197,7 @@ describe('machines that look alike', () => {
     expect(await resume(old)).toMatchObject({ ok: false, code: 'revoked' })
   })
 
-  it('never take the place of a host that is connected, unknown, or for several hosts', async () => {
+  it('refuses to replace a connected or unknown host, or with a multi-use token', async () => {
     const old = makeHost({ hostname: 'one' })
     await enrol(old, await join())
     expect((await makeLine({ replace: 'two' })).json).toMatchObject({ code: 'resource.unknown' })
@@ -211,7 +211,7 @@ describe('machines that look alike', () => {
     expect(names()).toEqual(['one', 'one-2'])
   })
 
-  it('are a clone where one key comes from two boots in turn, and rolled back where its boots go backwards', async () => {
+  it('reports a clone when one key alternates between two boots, and a rollback when the boot count drops', async () => {
     const host = makeHost({ hostname: 'one', bootCount: 5 })
     await enrol(host, await join())
     const open = async (bootId: string): Promise<void> => {
@@ -230,7 +230,7 @@ describe('machines that look alike', () => {
   it.each<[string, Partial<HelloFacts>]>([
     ['boots', { bootCount: 4 }],
     ['orders', { journalHead: { count: 2, hash: null } }],
-  ])('are rolled back where they tell of fewer %s, until a person has seen it', async (_, older) => {
+  ])('reports a rollback when a host has fewer %s, until the operator approves it', async (_, older) => {
     const host = makeHost({ hostname: 'one', bootCount: 5, journalHead: { count: 3, hash: null } })
     await enrol(host, await join())
     await resume(host)
@@ -247,8 +247,8 @@ describe('machines that look alike', () => {
   })
 })
 
-describe('a host that comes back', () => {
-  it('is known by its key, refused where it was removed, and told to wait where nobody knows it', async () => {
+describe('a reconnecting host', () => {
+  it('is admitted by its key, and refused if it was removed or is unknown', async () => {
     const host = makeHost({ hostname: 'one' })
     await enrol(host, await join())
     expect(await resume(host)).toMatchObject({ ok: true, nodeId: host.nodeId })
@@ -262,7 +262,7 @@ describe('a host that comes back', () => {
     expect(names()).toEqual(['one'])
   })
 
-  it('comes in also while nothing can be stored', async () => {
+  it("is admitted even when the coordinator's disk is full", async () => {
     const host = makeHost({ hostname: 'one' })
     const first = await enrol(host, await join())
     const health = async (): Promise<unknown> =>
@@ -273,14 +273,14 @@ describe('a host that comes back', () => {
     expect([await resume(host), await health()]).toEqual([first, 'ok'])
   })
 
-  it('is taken in again by our own signature, where this coordinator was set back to before it enrolled', async () => {
+  it('is readmitted by its signed record when the database predates its enrolment', async () => {
     const host = makeHost({ hostname: 'one' })
     const claimed = { nodeId: host.nodeId, serial: 1, at: 5 } as never
     expect(await resume(host, claimed)).toMatchObject({ ok: true, nodeId: host.nodeId, enrolledAt: 5 })
     expect(names()).toEqual(['one'])
   })
 
-  it('keeps the state that it was given while its own messages were on their way', async () => {
+  it('stays approved when its reports are processed concurrently with the approval', async () => {
     const host = makeHost({ hostname: 'one' })
     await enrol(host, await join({ approve: 'manual' }))
     const session = world.coordinator.hub.connect(host.nodeId, { state: 'pending' })

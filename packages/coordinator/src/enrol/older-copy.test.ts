@@ -50,7 +50,7 @@ const putOlderBack = async (): Promise<void> => {
   held.coordinator = await startTestCoordinator({ root, clock })
 }
 
-it('lets in again, by itself, only who was free to work: not who waited, had limits or was removed', async () => {
+it('after a database restore, automatically readmits only hosts that were active and unrestricted', async () => {
   await copyDatabase()
   const cases = { free: {}, waits: { approve: 'manual' }, limited: { role: 'agent' }, removed: {} } as const
   const hosts = await Promise.all(
@@ -75,7 +75,7 @@ it('lets in again, by itself, only who was free to work: not who waited, had lim
   })
 })
 
-it('keeps out who was removed, and tokens that were ended, where the older copy still has them', async () => {
+it('keeps removed hosts and revoked tokens invalid after restoring a database that still has them', async () => {
   const host = makeHost({ hostname: 'one' })
   const last = await enrol(host)
   const join = await makeToken({ count: 5 })

@@ -5,8 +5,8 @@ import { HUB_POLICY } from './policy.ts'
 const admission = (known: readonly string[] = []) =>
   createAdmission({ ...HUB_POLICY, isKnownAddress: (key) => known.includes(key) })
 
-describe('places for sockets that have not proved themselves', () => {
-  it('are eight for an address that was never seen, and come back once each', () => {
+describe('slots for unauthenticated sockets', () => {
+  it('allows eight for an unknown address, and releases each slot only once', () => {
     const places = admission()
     const held = Array.from({ length: 8 }, () => places.enter('10.0.0.1'))
     expect(held.every((place) => place !== null)).toBe(true)
@@ -18,7 +18,7 @@ describe('places for sockets that have not proved themselves', () => {
     expect(places.enter('10.0.0.1')).toBeNull()
   })
 
-  it('are kept by half for addresses that are known or have a session', () => {
+  it('reserves half of the slots for addresses that are known or have a session', () => {
     const places = admission(['10.9.9.9'])
     for (let at = 0; at < 512; at += 1) expect(places.enter(`10.0.${String(at >> 3)}.1`)).not.toBeNull()
     expect(places.enter('10.1.0.1')).toBeNull()
@@ -30,7 +30,7 @@ describe('places for sockets that have not proved themselves', () => {
   })
 })
 
-describe('signature checks for a hundred thousand attempts in a hundred seconds', () => {
+describe('signature check budget under 100,000 attempts in 100 seconds', () => {
   const tries = (addresses: number): number => {
     const budget = admission()
     let allowed = 0
@@ -39,13 +39,13 @@ describe('signature checks for a hundred thousand attempts in a hundred seconds'
     return allowed
   }
 
-  it('from one address are 20 a second, from a thousand 300 a second in all', () => {
+  it('allows 20 per second from one address, and 300 per second in total', () => {
     expect(tries(1)).toBeLessThanOrEqual(40 + 20 * 100)
     expect(tries(1)).toBeGreaterThan(1_900)
     expect(tries(1_000)).toBeLessThanOrEqual(300 + 300 * 100)
   })
 
-  it('from more addresses than are remembered are still bounded in all', () => {
+  it('enforces the total limit when there are more addresses than it tracks', () => {
     const budget = admission()
     let allowed = 0
     for (let at = 0; at < 50_000; at += 1) allowed += Number(budget.spendSignature(String(at), at / 50))

@@ -4,7 +4,7 @@ import { makeCertificate, pinOf } from './certificate.ts'
 
 const now = Date.UTC(2027, 0, 15)
 
-it('names every host name and address, for ten years from the day before', async () => {
+it('certifies every host name and address, valid for ten years from the previous day', async () => {
   const made = await makeCertificate({ names: ['10.0.0.5', 'fd00::5', 'drover.example', 'localhost'], now })
   const read = new X509Certificate(made.certificatePem)
   expect(read.checkIP('10.0.0.5')).toBe('10.0.0.5')
@@ -19,7 +19,7 @@ it('names every host name and address, for ten years from the day before', async
   expect(read.validToDate.getTime() - now).toBeGreaterThan(3_640 * 86_400_000)
 })
 
-it('renewed with the same key has the same pin, and with a new key another', async () => {
+it('keeps the pin when renewed with the same key, and changes it with a new key', async () => {
   const first = await makeCertificate({ names: ['10.0.0.5'], now })
   const renewed = await makeCertificate({
     names: ['10.0.0.5', '10.0.0.6'],

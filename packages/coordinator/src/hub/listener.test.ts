@@ -26,7 +26,7 @@ const make = (): Made => {
   return { heard, speaker, listen }
 }
 
-test('frames of quiet hosts are heard together, in the round that the first of them began', () => {
+test('processes the frames of idle hosts together, in the batch that the first frame scheduled', () => {
   const { heard, listen } = make()
   const [one, two] = [listen('one'), listen('two')]
   one.add(Buffer.from('1'))
@@ -41,7 +41,7 @@ test('frames of quiet hosts are heard together, in the round that the first of t
   expect(heard.slice(3)).toEqual(['two 2 waited 1000'])
 })
 
-test('a frame of a host that was just spoken to is heard at once, after those that waited', () => {
+test('processes a frame immediately, after queued ones, when the host was just sent a message', () => {
   const { heard, speaker, listen } = make()
   const one = listen('one')
   one.add(Buffer.from('1'))
@@ -52,14 +52,14 @@ test('a frame of a host that was just spoken to is heard at once, after those th
   expect(heard).toHaveLength(2)
 })
 
-test('a host that says much is not made to wait, so what waits is bounded', () => {
+test('flushes the queue once a host has sent eight frames', () => {
   const { heard, listen } = make()
   const one = listen('one')
   for (let frame = 1; frame <= 8; frame += 1) one.add(Buffer.from(String(frame)))
   expect(heard).toHaveLength(8)
 })
 
-test('what waits when a session ends is heard then', () => {
+test('processes the queued frames when the session ends', () => {
   const { heard, listen } = make()
   const one = listen('one')
   one.add(Buffer.from('1'))
@@ -67,7 +67,7 @@ test('what waits when a session ends is heard then', () => {
   expect(heard).toEqual(['one 1 waited 0'])
 })
 
-test('in a long round others are served in between, and who comes meanwhile is heard in it', () => {
+test('yields during a long batch, and includes work added in the meantime', () => {
   const clock = vi.spyOn(performance, 'now').mockReturnValue(0)
   const rounds = createRounds(1_000)
   const seen: string[] = []

@@ -6,7 +6,7 @@ import { createHostEntries } from './host-entries.ts'
 
 const at = useSite()
 
-it('gives the same list after a report with nothing new, and a new entry only for a host that changed', async () => {
+it('returns the same list after an unchanged report, and a new entry only for a host that changed', async () => {
   const { coordinator, site } = at
   const { world } = coordinator.context
   const [hostsWith, [one, two]] = [createHostEntries(world), site.hosts]

@@ -21,7 +21,7 @@ const begin = (onLook: () => void = () => undefined) => {
   return { world, listeners, looks, errors, touch, stop }
 }
 
-it('looks at everything first, then at the hosts that changed, and leaves nothing behind', async () => {
+it('refreshes everything first, then only changed hosts, and unsubscribes when stopped', async () => {
   const { world, listeners, looks, touch, stop } = begin()
   await expect.poll(() => looks[0]).toBe('all')
   touch('one', 'two', 'one')
@@ -30,7 +30,7 @@ it('looks at everything first, then at the hosts that changed, and leaves nothin
   expect([world.hostWatchers.size, listeners.size]).toEqual([0, 0])
 })
 
-it('looks at everything again after a look that failed', async () => {
+it('retries with a full refresh after a refresh fails', async () => {
   const { errors } = begin(() => {
     throw new Error('no database')
   })

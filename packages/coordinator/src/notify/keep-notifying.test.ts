@@ -39,7 +39,7 @@ const pass = async (seconds: number): Promise<void> => {
   }
 }
 
-it('tells of a silent host once, signed, also through a refusal and a restart, and once when it is back', async () => {
+it('sends one signed alert for an unreachable host, despite a 503 and a restart, and one when it is back', async () => {
   const { got, to } = await listen([503])
   await world.begin()
   await world.until('done')
@@ -70,7 +70,7 @@ it('tells of a silent host once, signed, also through a refusal and a restart, a
   }
 })
 
-it("says why a test didn't arrive, and never shows or stores the path", async () => {
+it("reports why a test alert failed, and never exposes or stores the URL's path in plain text", async () => {
   const { to } = await listen([404])
   await ask('POST /api/v1/receivers', { name: 'chat', form: 'slack', to })
   expect((await ask('POST /api/v1/receivers/chat/test')).json['failure']).toBe('it answered 404')
@@ -84,7 +84,7 @@ it("says why a test didn't arrive, and never shows or stores the path", async ()
   expect((await ask('POST /api/v1/receivers/chat/test')).json['failure']).toBeNull()
 })
 
-it('hands mail to sendmail, or says that there is none', async () => {
+it('sends mail through sendmail, or reports that sendmail is missing', async () => {
   const bin = `${world.coordinator.root}/bin`
   vi.stubEnv('PATH', bin)
   onTestFinished(() => void vi.unstubAllEnvs())

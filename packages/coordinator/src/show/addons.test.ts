@@ -40,7 +40,7 @@ const worldOf = (...told: readonly Files[]): ReturnType<typeof emptyWorld> => {
 const said = (world: World): readonly string[] =>
   findLateAddons(world, cluster).map((one) => render(one.said))
 
-it('are ready when one server says so of each of their files', () => {
+it('an add-on is ready when at least one server reports each of its files as ready', () => {
   const late = all({ ready: false, said: 'metallb-system/speaker-x: ImagePullBackOff' })
   expect(showAddons(worldOf(late, all()), cluster)).toEqual([
     { name: 'metallb', version: '0.16.1', applied: true, ready: true, said: null, changedOn: [] },
@@ -56,7 +56,7 @@ it('are ready when one server says so of each of their files', () => {
   ])
 })
 
-it('names servers on which somebody has changed them, and leaves a run alone', () => {
+it('names the servers where an add-on was changed by hand, except during a run', () => {
   const world = worldOf(all(), {
     ...all(),
     apps: { ...all()['apps'], sha256: 'c'.repeat(64), changed: true } as Files[string],

@@ -35,7 +35,7 @@ const worldOf = (server: HostCertificates | null | undefined, agent: typeof serv
   return world
 }
 
-it('shows what ends first at the top, each host with all of its files', async () => {
+it("sorts certificates by earliest expiry and lists each host's files", async () => {
   const agent = { leaves: { 'agent/client-kubelet.crt': NOW + DAY }, authorities: {}, served: null }
   const shown = showCertificates(worldOf(SERVER, agent), await own())
   expect(shown.map(({ cluster, host, use }) => [cluster, host, use])).toEqual([
@@ -51,7 +51,7 @@ it('shows what ends first at the top, each host with all of its files', async ()
   })
 })
 
-it("says of what it doesn't know why that is", async () => {
+it('gives the reason when an expiry date is unknown', async () => {
   const shown = showCertificates(worldOf(undefined, null), await own())
   expect(shown.slice(1).map(({ host, use, endsAt, unknown }) => [host, use, endsAt, unknown])).toEqual([
     [null, 'ca', null, 'old-agent'],

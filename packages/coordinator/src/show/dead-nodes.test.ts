@@ -21,7 +21,7 @@ const telling = (...nodes: readonly Partial<NodeSeen>[]): World => {
 
 const OWN = { name: 'one', ready: false, etcdIsVoter: true }
 
-it('names the Nodes that are not ready and have no host, in one line that can be pasted', () => {
+it('lists the NotReady Nodes without a host in one line that can be pasted', () => {
   const foreign = { name: 'laptop', ready: true }
   const world = telling(OWN, foreign, { name: 'old-2', ready: false }, { name: 'old-1', ready: false })
   expect(findDeadNodes(world, cluster).map(({ said }) => said)).toEqual([
@@ -31,7 +31,7 @@ it('names the Nodes that are not ready and have no host, in one line that can be
   expect(findDeadNodes(emptyWorld(), cluster)).toEqual([])
 })
 
-it('tells servers from agents, also where somebody else runs them', () => {
+it("identifies the servers among Nodes that Drover doesn't manage", () => {
   const others = [
     { name: 'old-1', ready: false, etcdIsVoter: false },
     { name: 'by-hand', ready: true, etcdIsVoter: true },

@@ -56,11 +56,11 @@ it.each<[string, readonly Said[], [healthy: number, tolerates: number]]>([
   ],
   ['the member of the last one has ended with its k3s', [silent, silent], [0, 0]],
   ['all are silent', [silent, silent, silent], [0, 0]],
-])('silent is not down: %s', (_what, says, [healthy, tolerates]) => {
+])("doesn't count an unreachable host as a failed member without evidence: %s", (_what, says, [healthy, tolerates]) => {
   expect(show(says)).toMatchObject({ voters: 3, healthy, tolerates })
 })
 
-it("names the others that a member isn't connected to, where its etcd says so and its host can be heard", () => {
+it("lists a member's disconnected peers only when its host is online and reports them", () => {
   const { members } = show([
     { peers: ['2'], online: true },
     { peers: null, online: true },

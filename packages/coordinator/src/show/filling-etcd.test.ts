@@ -40,25 +40,25 @@ const space = (usedMb: number, more: Partial<NonNullable<Space>> = {}): Space =>
   ...more,
 })
 
-it('names the fullest server from 60 % of the data on, and asks for something to be done from 80 % on', () => {
+it('reports a note at 60 % of the quota on the fullest server, and needs attention at 80 %', () => {
   expect(found([space(1228), space(1000)])).toEqual([])
   const args = { cluster: 'home', used: 1229, quota: 2048, percent: 60 }
   expect(found([space(900), space(1229)])).toEqual([['note finding.etcd-fills', args]])
   expect(found([space(1639)])).toEqual([['asks finding.etcd-fills', { ...args, used: 1639, percent: 80 }]])
 })
 
-it('goes by the limit that etcd tells, else by that of the spec', () => {
+it("uses the quota that etcd reports, falling back to the spec's", () => {
   expect(found([space(1639)], { quotaGb: 4 })).toEqual([])
   expect(found([space(1639, { quotaMb: 2048 })], { quotaGb: 4 })).toHaveLength(1)
 })
 
-it('says that it is full, whatever is in use', () => {
+it('reports etcd as full when any member says so, regardless of usage', () => {
   expect(found([space(300, { full: true }), space(1900)])).toEqual([
     ['asks finding.etcd-full', { cluster: 'home', used: 1900, quota: 2048 }],
   ])
 })
 
-it('says nothing where nobody tells, or only told long ago', () => {
+it('reports nothing when the space reports are missing or stale', () => {
   expect(found([undefined])).toEqual([])
   expect(found([space(2000)], { ago: 60_000 })).toEqual([])
 })

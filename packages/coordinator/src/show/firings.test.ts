@@ -62,8 +62,8 @@ const worldOf = (rows: readonly Firing[], facts: object = {}): World => {
 }
 const done = { kind: 'done', at: NOON, result: {}, recovered: false, elapsedMs: 1 } as const
 
-describe('showFirings', () => {
-  it('shows the next time, then each planned time by its last try', () => {
+describe('scheduledJobsView', () => {
+  it('lists the next job, then the last attempt of each past job', () => {
     const shown = showFirings(worldOf([row(1, { attempt: 2, state: done }), row(1), row(2)]), NOON)
     expect(
       shown.map(({ state, planned, attempts, message }) => [
@@ -86,7 +86,7 @@ describe('showFirings', () => {
     })
   })
 
-  it('shows twenty at most, and nothing of a cluster that had this name before', () => {
+  it('lists at most twenty past jobs, and none from a deleted cluster with the same name', () => {
     expect(showFirings(worldOf(Array.from({ length: 30 }, (_, index) => row(index))), NOON)).toHaveLength(21)
     expect(showFirings(worldOf([row(49), row(1, { cluster: 'other' })]), NOON)).toHaveLength(1)
     expect(showFirings(worldOf([row(1, { id: 'nonsense' })]), NOON)).toHaveLength(1)
@@ -96,11 +96,11 @@ describe('showFirings', () => {
 const missedIn = (world: World): Finding[] =>
   findMissedFirings(world, cluster, showSchedules(world, cluster, NOON))
 
-describe('findMissedFirings', () => {
+describe('findFailedScheduledJobs', () => {
   const SNAPSHOT = { cluster: 'home', opens: true, grade: 'consistent', at: NOON }
   const found = (rows: readonly Firing[], facts: object = {}): number => missedIn(worldOf(rows, facts)).length
 
-  it('finds the newest planned time that has none, until one was taken, by whomever', () => {
+  it('reports a failed newest job until any good snapshot is taken', () => {
     expect(missedIn(worldOf([row(1), row(2, { state: done })]))).toMatchObject([
       {
         level: 'note',
@@ -119,11 +119,11 @@ describe('findMissedFirings', () => {
     ['degraded', { grade: 'degraded' }],
     ['of another token', { opens: false }],
     ['of another cluster', { cluster: 'other' }],
-  ])('takes none that is %s for it', (_name, change) => {
+  ])('keeps the finding when the only snapshot is %s', (_name, change) => {
     expect(found([row(1)], { snapshots: [{ ...SNAPSHOT, ...change }] })).toBe(1)
   })
 
-  it('finds nothing for a schedule that the host no longer keeps', () => {
+  it('reports nothing for a schedule that the host no longer has', () => {
     expect(found([row(1)], { schedule: null })).toBe(0)
   })
 })

@@ -15,7 +15,7 @@ const found = (run?: HostTraits['run']): readonly string[] => {
 
 const PLENTY = { mb: 400, freeMb: 390, files: 1000, freeFiles: 900 }
 
-it('names hosts whose /run is nearly full, with the pod that fills it', () => {
+it('reports hosts whose /run is nearly full, and the pod that fills it', () => {
   expect([found(), found(PLENTY), found({ ...PLENTY, files: 0, freeFiles: 0 })]).toEqual([[], [], []])
   expect(found({ ...PLENTY, freeMb: 70, log: { pod: 'shop/db-0', mb: 300 } })).toEqual([
     'note /run on one has 70 MB left; once it is full, no container starts there. A log of pod shop/db-0 takes 300 MB of it: it grows with each exec probe that fails',

@@ -7,7 +7,7 @@ import { showKnownCluster } from './known-clusters.ts'
 
 const world = useSite(enrolSite)
 
-it('shows a cluster as ever, and as the same object while nothing of it changes', async () => {
+it('the cached cluster view equals the uncached one, and is the same object until something changes', async () => {
   await world.begin()
   await world.until('done')
   const { context, clock } = world.coordinator

@@ -7,7 +7,7 @@ import { showKnownHosts } from './known-hosts.ts'
 
 const world = useSite(enrolSite)
 
-it('shows hosts as ever, and each as the same object while nothing of it changes', async () => {
+it('cached host views equal the uncached ones, and each is the same object until its host changes', async () => {
   await world.begin()
   await world.until('done')
   const { context, clock } = world.coordinator

@@ -23,4 +23,4 @@ it.each([
     { ...OLD, certificatesMb: 1 },
     "sudo sh -c 'rm -rf /var/lib/rancher/k3s/server/tls-* /var/lib/rancher/k3s/agent/tls-*'",
   ],
-])('where %s', (_what, old, command) => expect(largestOld(old)?.command).toBe(command))
+])('picks the cleanup command, if any, when %s', (_what, old, command) => expect(largestOld(old)?.command).toBe(command))

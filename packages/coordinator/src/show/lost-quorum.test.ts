@@ -20,14 +20,14 @@ const found = (servers: string): readonly string[] => {
   )
 }
 
-it.each(['starting silent silent', 'starting stopped silent'])('%s: writes have stopped', (servers) => {
+it.each(['starting silent silent', 'starting stopped silent'])('reports lost quorum when the servers are: %s', (servers) => {
   expect(found(servers)).toEqual([
     'cluster home has lost its quorum and takes no writes: 1 of 3 servers are left, and it takes 2; missing: s2, s3',
   ])
 })
 
 it.each(['votes silent silent', 'silent silent silent', 'starting starting silent', 'stopped'])(
-  '%s: nobody can say that',
+  'reports nothing without evidence of lost quorum when the servers are: %s',
   (servers) => {
     expect(found(servers)).toEqual([])
   },

@@ -24,7 +24,7 @@ const found = ({ isOfOtherCa, run }: Given): unknown => {
 const done = (endedAt: number): Run => ({ state: { kind: 'done' }, endedAt }) as Run
 const running = { state: { kind: 'running' }, endedAt: null } as Run
 
-it('names servers that show a certificate of another CA, by what was seen after the last run', () => {
+it('reports servers with a certificate from another CA, using only reports from after the last run', () => {
   const named = [{ cluster: 'home', hosts: 'one' }]
   expect(found({ isOfOtherCa: true })).toEqual(named)
   expect(found({ isOfOtherCa: true, run: done(99) })).toEqual(named)

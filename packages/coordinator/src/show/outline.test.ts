@@ -19,7 +19,7 @@ beforeEach(async () => {
   await world.until('done')
 })
 
-it('tells of each plan what it found then, and what became of it', async () => {
+it("lists each plan's state and its changes relative to the cluster at that time", async () => {
   await later(LARGE)
   await world.approve(await later(LARGE))
   await later(FIRST.replace('snapshots: false', ''))
@@ -31,7 +31,7 @@ it('tells of each plan what it found then, and what became of it', async () => {
   ])
 })
 
-it.each([0, -3_600_000])('the plan that was made last waits, also %i ms after the one before', async (ms) => {
+it.each([0, -3_600_000])('treats the last created plan as pending, even when created %i ms after the previous one', async (ms) => {
   for (let round = 0; round < 4; round += 1) {
     world.coordinator.clock.advance(ms)
     const { json } = await world.forecast(LARGE)
@@ -41,7 +41,7 @@ it.each([0, -3_600_000])('the plan that was made last waits, also %i ms after th
   }
 })
 
-it("a discarded plan waits no longer, can't be approved, and takes its request along", async () => {
+it("a discarded plan is no longer pending, can't be approved, and its request is dropped", async () => {
   const plan = await ask('POST /api/v1/clusters/home/deletion', { confirm: 'home' })
   expect((await ask(`DELETE /api/v1/forecasts/${String(plan.json['id'])}`)).json).toMatchObject({
     state: 'discarded',
@@ -53,7 +53,7 @@ it("a discarded plan waits no longer, can't be approved, and takes its request a
   expect(world.coordinator.context.world.requests.size).toBe(0)
 })
 
-it('keeps the approved text, and writes one that changes nothing where it has none', async () => {
+it('returns the approved spec text, or generates an equivalent one when none is stored', async () => {
   await later(LARGE)
   expect((await ask('GET /api/v1/clusters/home/spec')).json).toEqual({
     text: FIRST,

@@ -39,8 +39,8 @@ const show = (spec: ReturnType<typeof buildSpec>, from?: string) => {
   return { ...shown, lines }
 }
 
-describe('the open ports of a cluster', () => {
-  it('are told by role, with what they are for, and where the rules are in force', () =>
+describe('portsView', () => {
+  it('lists the open ports by role, with their purpose and how many hosts enforce them', () =>
     expect(show(buildSpec({ firewall })).lines).toEqual([
       'all 22/tcp admins: SSH (1/2)',
       'servers 6443/tcp nodes: Kubernetes API (1/1)',
@@ -49,7 +49,7 @@ describe('the open ports of a cluster', () => {
       'all 80,443/tcp anyone: firewall.expose in the spec: ingress (1/2)',
     ]))
 
-  it('are those that an address can reach, where one is asked about', () => {
+  it('lists only the ports open to the given source address', () => {
     const from = (address: string) => show(buildSpec({ firewall }), address)
     expect(from('203.0.113.7')).toMatchObject({ asked: { is: ['anyone'] }, openings: [{ ports: [80, 443] }] })
     expect(from('198.51.100.7').lines).toHaveLength(2)
@@ -57,7 +57,7 @@ describe('the open ports of a cluster', () => {
     expect(from('10.0.0.12').lines).toHaveLength(4)
   })
 
-  it('are what nodes need where the spec has no firewall', () => {
+  it('lists the ports that nodes need when the spec has no firewall', () => {
     const { closed, lines } = show(buildSpec({}))
     expect([closed, lines[0], lines.length]).toEqual([
       false,

@@ -25,8 +25,8 @@ const shown = (schedule: object | null | undefined): ReturnType<typeof showSched
   return showSchedules(world, cluster, NOON)
 }
 
-describe('showSchedules', () => {
-  it('shows what a server said, and when it is planned next', () => {
+describe('schedulesView', () => {
+  it("lists a server's reported schedule with its next run time", () => {
     const text = schedulesText(wantedSchedules(spec, 0))
     expect(shown({ text, fired: { snapshot: NOON - 1 } })).toEqual([
       {
@@ -46,7 +46,7 @@ describe('showSchedules', () => {
   })
 
   it.each([[undefined], [null], [{ text: '{', fired: {} }], [{ text: '[{}]', fired: {} }]])(
-    'shows nothing of %j',
+    'lists no schedule for the report %j',
     (schedule) => {
       expect(shown(schedule)).toEqual([])
       expect(showSchedules(emptyWorld(), cluster, NOON)).toEqual([])

@@ -8,7 +8,7 @@ import { showSteps } from './steps.ts'
 
 const store = useStore()
 
-it('reads the steps of a run again for as long as they may change', async () => {
+it("rereads a run's steps only while they may still change", async () => {
   const { db } = store.opened
   const world = emptyWorld()
   const add = async (id: string, state: Run['state'], orderEndedAt: number | null): Promise<RunRow> => {

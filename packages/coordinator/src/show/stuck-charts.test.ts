@@ -19,7 +19,7 @@ const found = (told: Readonly<Record<string, Told>>): readonly string[] => {
   return findStuckCharts(world, cluster).map(({ said }) => render(said))
 }
 
-it('names each chart once, by the newest word of a server', () => {
+it('reports each stuck chart once, using the newest server report', () => {
   expect(found({ one: { at: 1 } })).toEqual([])
   expect(found({ one: { at: 1, charts: ['traefik'] }, two: { at: 2, charts: [] } })).toEqual([])
   const both = {

@@ -4,10 +4,10 @@ import { enrolLarge, SMALL } from '@drover/test/kit/coordinator/drive.ts'
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { describe, expect, it } from 'vitest'
 
-describe('the topology of a cluster', () => {
+describe('topologyView', () => {
   const world = useSite(enrolLarge)
 
-  it('has its servers first, each host with the network that its address is in', async () => {
+  it('lists servers first, each host with the network of its address', async () => {
     await world.approve(await world.forecast(SMALL))
     const { json } = await call(world.coordinator, 'GET /api/v1/clusters/home/topology', {
       token: world.admin,

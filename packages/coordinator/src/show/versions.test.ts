@@ -8,7 +8,7 @@ import { showVersions } from './versions.ts'
 const HAVE = 'v1.36.2+k3s1'
 const OLD = 'v1.35.1+k3s1'
 
-it('puts hosts together that run the same, apart from those without a cluster', () => {
+it('groups hosts by version, and lists hosts without a cluster separately', () => {
   const world = emptyWorld()
   const roles: Record<string, 'server' | 'agent'> = {}
   for (const [name, version, agentVersion] of [

@@ -18,7 +18,7 @@ const show = (online: readonly boolean[], now: number) => {
   return showVip(world, { spec: { vip: { address: '10.0.0.50' } }, settled } as never, now)
 }
 
-it('tells who says that he has the shared address, and nothing of whom nobody hears', () => {
+it('lists the hosts that report holding the virtual IP, ignoring offline hosts and stale reports', () => {
   expect(show([true, false], 10)).toEqual({ vip: { address: '10.0.0.50', hosts: ['node-0'] } })
   expect(show([true, true], 10)).toEqual({ vip: { address: '10.0.0.50', hosts: ['node-0', 'node-1'] } })
   expect(show([true, true], 3_600_000)).toEqual({ vip: { address: '10.0.0.50', hosts: [] } })

@@ -34,7 +34,7 @@ const told = ({ have, state = 'asking', runs = [NEW, have], startedAt = 5 }: Sto
   return said === null ? null : render(said)
 }
 
-it('within a minor version an upgrade that has stopped goes back by the spec, else by its snapshot', () => {
+it('suggests changing the spec to roll back within a minor version, and restoring the snapshot otherwise', () => {
   expect(told({ have: 'v1.36.1+k3s1' })).toBe(
     'to go back to k3s v1.36.1+k3s1, set k3s.version to v1.36.1+k3s1 in the spec and apply it',
   )
@@ -43,7 +43,7 @@ it('within a minor version an upgrade that has stopped goes back by the spec, el
   )
 })
 
-it('is told only of an upgrade that stands still, and of no earlier one that all hosts have had', () => {
+it('suggests a rollback only for a stopped upgrade, not for a running or completed one', () => {
   const have = 'v1.36.1+k3s1'
   expect([told({ have, state: 'running' }), told({ have, state: 'done' })]).toEqual([null, null])
   expect(told({ have, runs: [NEW, NEW], startedAt: 20 })).toBeNull()

@@ -84,36 +84,36 @@ const found = (given: Given): readonly (readonly [string, object])[] => {
   return findings.map(({ level, said }) => [`${level} ${said.code}`, said.args])
 }
 
-it('says nothing of a cluster that is as it should be', () => {
+it('reports nothing for a healthy cluster', () => {
   expect(found({})).toEqual([])
 })
 
-describe('certificates', () => {
-  it('are named from 90 days before their end, the first of them by host and day', () => {
+describe('certificate expiry', () => {
+  it('reports certificates 90 days before they expire, with the earliest host and date', () => {
     expect(found({ left: { [ONE]: 91 } })).toEqual([])
     expect(found({ left: { [ONE]: 89, [TWO]: 40 } })).toEqual([
       ['note finding.certificates-end', { cluster: 'home', host: 'two', date: '2026-12-31', count: 2 }],
     ])
   })
 
-  it('are urgent in the last month', () => {
+  it('needs attention in the last 30 days', () => {
     expect(found({ left: { [TWO]: 29 } }).map(([word]) => word)).toEqual(['asks finding.certificates-end'])
   })
 
-  it('of CAs are named two years ahead, and urgent in the last half year', () => {
+  it('reports a CA two years before it expires, and needs attention in the last six months', () => {
     const ahead = [731, 729, 181, 179].map((authority) => found({ authority }).map(([word]) => word))
     expect(ahead).toEqual([[], ['note finding.ca-ends'], ['note finding.ca-ends'], ['asks finding.ca-ends']])
   })
 })
 
-describe('a line of k3s', () => {
+describe('k3s end of life', () => {
   it.each([
     ['v1.35.1+k3s1', []],
     ['v1.34.2+k3s1', ['asks finding.line-ends']],
-  ])('%s', (version, wanted) => expect(found({ version }).map(([word]) => word)).toEqual(wanted))
+  ])('checks whether k3s %s is near its end of life', (version, wanted) => expect(found({ version }).map(([word]) => word)).toEqual(wanted))
 })
 
-it('a disk that fills up is named with the day, by its host', () => {
+it('reports a filling disk with its host and the date it will be full', () => {
   expect(found({ free: [5000, 4000, 3000, 2000] })).toEqual([
     [
       'asks finding.disk-fills',
@@ -124,7 +124,7 @@ it('a disk that fills up is named with the day, by its host', () => {
 })
 
 describe('snapshots', () => {
-  it('are late two hours after the schedule planned one', () => {
+  it('reports a snapshot as overdue two hours after its scheduled time', () => {
     // The newest snapshot is from 05:30, and the next was scheduled for 06:00.
     expect(found({ taken: [30, 6.5] })).toEqual([
       [
@@ -136,24 +136,24 @@ describe('snapshots', () => {
     expect(found({ taken: [] })[0]?.[1]).toMatchObject({ since: '2026-11-19T12:00Z' })
   })
 
-  it('are not late where there is no schedule, or a run has just set it', () => {
+  it('reports no overdue snapshot without a schedule, or just after a run has set it', () => {
     expect(found({ taken: [], snapshots: false })).toEqual([])
     expect(found({ taken: [], run: { state: { kind: 'done' }, endedAt: NOON - HOUR } as never })).toEqual([])
   })
 })
 
-describe('servers', () => {
+describe('missing servers', () => {
   const known = { apart: [] } as unknown as EtcdShown['members'][number]
   const etcd = { healthy: 2, tolerates: 0, members: [known] }
 
-  it('are missed where fewer vote than the spec wants', () => {
+  it('reports fewer healthy voters than the spec requires', () => {
     expect(found({ etcd })).toEqual([
       ['asks finding.fewer-servers', { cluster: 'home', have: 2, want: 3, tolerates: 0 }],
     ])
     expect(found({ etcd: { ...etcd, healthy: 3 } })).toEqual([])
   })
 
-  it('are not missed during a run, nor where nobody can tell', () => {
+  it('reports nothing during a run, or when no member reports its peers', () => {
     expect(found({ etcd, run: { state: { kind: 'running' }, startedAt: NOON } as never })).toEqual([])
     expect(found({ etcd: { ...etcd, members: [{ ...known, apart: null }] } })).toEqual([])
     expect(found({ etcd: { ...etcd, healthy: 0 } })).toEqual([])
