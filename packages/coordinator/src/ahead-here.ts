@@ -9,17 +9,23 @@ import { dayOf } from './day-of.ts'
 const DAY = 86_400_000
 const SOON = 14 * DAY
 const URGENT = 3 * DAY
-/** Nothing breaks on that day but what checks dates; still, there is no hurry to leave it. */
+/** Warn a year ahead, although expiry only breaks clients that check the certificate's dates. */
 const SOON_CERTIFICATE = 365 * DAY
 
-/** That a token ends; how its owner gets the next one depends on what it allows. */
+/**
+ * Builds the expiry warning for an API token. The command to create its replacement depends on the token's
+ * role and cluster.
+ */
 const sayEnd = ({ id, owner: name, role, cluster, expires_at }: ApiTokenRow): Said => {
   const about = { id, name, role, date: dayOf(expires_at) }
   if (cluster !== null) return say('finding.cluster-token-ends', { ...about, cluster })
   return say(role === 'admin' ? 'finding.admin-token-ends' : 'finding.token-ends', about)
 }
 
-/** Tokens that end soon, but for those whose owner has one of the same kind that lasts longer. */
+/**
+ * Returns the API tokens that expire soon, unless the owner has a longer-lived token with the same role and
+ * cluster.
+ */
 const endingTokens = (rows: readonly ApiTokenRow[], now: Time): readonly ApiTokenRow[] => {
   const live = rows.filter(({ revoked_at, expires_at }) => revoked_at === null && expires_at > now)
   const isSame = (a: ApiTokenRow, b: ApiTokenRow): boolean =>
@@ -46,7 +52,10 @@ const findCertificate = ({ keys, wallTime }: Context): Finding[] => {
   return [{ level: 'asks', said: say('finding.own-certificate-ends', { date: dayOf(at) }), on: [] }]
 }
 
-/** What the coordinator itself, and whoever uses it, will need before long. */
+/**
+ * Returns findings about the coordinator itself: a restore hold, an expiring certificate or API token, and
+ * failing background tasks.
+ */
 export const findAheadHere = async (context: Context): Promise<Finding[]> => [
   ...findRestoreHold(context.world),
   ...findCertificate(context),

@@ -19,7 +19,10 @@ import type { Api } from './api/types.ts'
 import type { Context } from './context.ts'
 import { HTTP_SERVER_LIMITS } from './hub/policy.ts'
 
-/** The HTTPS app with every resource; tests call it with a context of their own, other limits and `inject`. */
+/**
+ * Builds the HTTPS app with all routes. Tests pass their own context and limits, and call it through
+ * Fastify's `inject`.
+ */
 export const buildApp = async (context: Context, limits: ApiLimits = API_LIMITS): Promise<Api> => {
   const options = {
     https: {

@@ -11,11 +11,11 @@ const BundleSchema = z.object({
   sha256: Sha256Schema,
 })
 
-/** One agent bundle that hosts download: where it is and what it must hash to. */
+/** An agent bundle that hosts download, with its path and expected hash. */
 export type AgentBundle = z.infer<typeof BundleSchema> & { readonly path: string }
 /**
- * What ships beside the coordinator: the installer's text, the agent bundles, and the files of the web page
- * by name.
+ * Static files shipped with the coordinator: the installer script, the agent bundles, and the web page's
+ * files by name.
  */
 export type Assets = {
   readonly installer: string
@@ -29,8 +29,8 @@ const readPage = (folder: string): Assets['page'] =>
   )
 
 /**
- * Reads the assets folder of a release; without one the coordinator runs, and /install.sh says what is
- * missing.
+ * Reads a release's assets folder. If it is absent the coordinator still runs, and /install.sh reports what
+ * is missing.
  */
 export const readAssets = (folder: string): Assets => {
   const manifest = join(folder, 'agent-bundles.json')
@@ -45,7 +45,7 @@ export const readAssets = (folder: string): Assets => {
   }
 }
 
-/** The installer as served: with the pin and the hashes of the bundles that belong to this coordinator. */
+/** Fills this coordinator's TLS pin, version and bundle hashes into the installer script. */
 export const installerFor = (assets: Omit<Assets, 'page'>, pin: string, version: string): string => {
   const lines = assets.bundles.map(
     (bundle) => `${bundle.arch} ${bundle.compression} ${bundle.sha256} ${String(bundle.size)}`,

@@ -1,10 +1,13 @@
 import { readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 
-/** How the file of an upload that is under way ends. */
+/** File name suffix of an upload in progress. */
 export const UPLOAD_ENDING = '.part'
 
-/** Removes what a coordinator that was ended in the middle of an import has left in the cache; how many files. */
+/**
+ * Removes the partial files that an interrupted import left in the artifact cache, and returns how many there
+ * were.
+ */
 export const clearUploads = (folder: string): number => {
   const left = readdirSync(folder).filter((name) => name.endsWith(UPLOAD_ENDING))
   for (const name of left) rmSync(join(folder, name), { force: true })

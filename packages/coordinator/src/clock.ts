@@ -1,11 +1,11 @@
 import type { Time } from '@drover/protocol'
 
-/** Where the time comes from: what the machine says it is, and a clock that nobody sets; both in ms. */
+/** The wall clock and a monotonic clock, both in milliseconds. */
 type Sources = { readonly wallTime: () => Time; readonly monotonic?: () => number }
 
 /**
- * Milliseconds since 1970 as they were at this moment, counted on by a clock that only goes forward: setting
- * the machine's clock makes nothing older or younger.
+ * Returns a clock in Unix milliseconds that starts at the current wall time and then advances monotonically.
+ * Setting the system clock therefore doesn't change any age.
  */
 export const createSteadyClock = ({
   wallTime,

@@ -106,7 +106,7 @@ const FORECAST = {
   base: null,
 }
 
-/** What the world holds of what is stored. */
+/** Picks the parts of the state that mirror the database. */
 const storedIn = ({ hosts, clusters, runs, orders, requests, waiting, firings }: World): unknown => ({
   hosts,
   clusters,
@@ -117,7 +117,7 @@ const storedIn = ({ hosts, clusters, runs, orders, requests, waiting, firings }:
   firings: new Map([...firings].filter(([, rows]) => rows.length > 0)),
 })
 
-/** As a coordinator would read it that starts now. */
+/** Loads the state from the database, as a restarted coordinator would. */
 const read = async (): Promise<unknown> => {
   const { db, copies, now } = world.coordinator.context
   return storedIn(await loadWorld(db, now(), copies))
@@ -158,7 +158,7 @@ describe('a commit', () => {
       const { orders, ...others } = storedIn(context.world) as Record<string, unknown>
       const { orders: stored, ...rest } = (await read()) as Record<string, unknown>
       expect(others).toEqual(rest)
-      // How a host's own orders ended is known from `firings` alone.
+      // After a restart, the results of a host's scheduled jobs are only in `firings`, not in `orders`.
       expect([...(orders as Map<string, OrderRow>).keys()]).toEqual(
         [...(stored as Map<string, OrderRow>).keys()].filter((id) => id.startsWith('ord-')),
       )

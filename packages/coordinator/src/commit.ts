@@ -8,7 +8,7 @@ import type { World } from './world/world.ts'
 
 type Committing = Pick<Context, 'db' | 'world' | 'removals' | 'announce'>
 
-/** Remembers whether the disk took the last change. */
+/** Runs a write and records in the state whether it failed because the disk is full. */
 export const noting = async <T>({ disk }: Pick<World, 'disk'>, write: () => Promise<T>): Promise<T> => {
   try {
     const written = await write()
@@ -21,9 +21,9 @@ export const noting = async <T>({ disk }: Pick<World, 'disk'>, write: () => Prom
 }
 
 /**
- * The one way to change what is stored and what the world holds of it: writes all changes in one transaction
- * and, only when that is committed, patches the world and tells the events. Where it throws nothing is
- * changed. Call it in a turn; nothing to change is no commit.
+ * The only way to change the database and the in-memory state. Writes all changes in one transaction, then
+ * patches the state and publishes the events; if it throws, nothing changed. Call it while holding the lock.
+ * Empty changes start no transaction.
  */
 export const commit = async (
   { db, world, removals, announce }: Committing,
@@ -38,8 +38,8 @@ export const commit = async (
 }
 
 /**
- * Commits what a host tells of itself, which it will tell again. Where the disk takes no more the world alone
- * has it: a full disk cuts nobody off.
+ * Commits data that the host will report again. If the disk is full, only the in-memory state is updated, so
+ * that a full disk doesn't disconnect hosts.
  */
 export const commitTold = async (context: Committing, changes: Changes): Promise<void> => {
   try {

@@ -17,7 +17,7 @@ import type { NewEvent } from './store/events.ts'
 import type { Turn } from './turn.ts'
 import type { World } from './world/world.ts'
 
-/** What the parts of a running coordinator share; built once by the composition root. */
+/** The dependencies shared by all parts of a running coordinator. Built once at startup. */
 export type Context = {
   readonly db: Db
   readonly world: World
@@ -27,43 +27,49 @@ export type Context = {
   readonly settings: Settings
   readonly epoch: number
   readonly startedAt: Time
-  /** On the way to the Internet. */
+  /** HTTP proxies for requests to the Internet. */
   readonly proxies: Proxies | undefined
   readonly questions: Questions
-  /** Where copies of snapshots go. */
+  /** Storage for etcd snapshot backups. */
   readonly copies: CopyStore
   readonly uploads: Uploads
-  /** How many bytes the disk of a path has left. */
+  /** Returns the free bytes on the file system that contains the path. */
   readonly freeBytes: (path: string) => Promise<number>
   readonly version: string
   readonly assets: Assets
-  /** The lists of sums of k3s releases, upstream's or those of the mirror that the settings name. */
+  /** Checksum lists of k3s releases, from upstream or the configured mirror. */
   readonly releases: ReleaseSums
-  /** Who says which release `stable` or `v1.36` is now. */
+  /** Resolves a channel such as `stable` or `v1.36` to its current k3s release. */
   readonly channels: ReleaseChannels
   readonly specThread: SpecThread
   readonly log: Log
-  /** Where this coordinator is, so that no firewall shuts it off and it may bear witness. */
+  /**
+   * The coordinator's addresses and port, used to keep firewall rules from blocking it and to let it act as a
+   * prober.
+   */
   readonly place: CoordinatorPlace
   readonly dial: Dial
-  /** How long, in ms, a person who asks for a forecast waits at most for hosts to answer or to become quiet. */
+  /** Maximum time that a plan request waits for hosts to respond or become idle. */
   readonly patienceMs: number
   /**
-   * Milliseconds since 1970 as the start knew them, counted on by a clock that only goes forward: everything
-   * that has an age, or waits, goes by it.
+   * Monotonic Unix time in milliseconds, anchored to the wall clock at startup. Use it for all ages and
+   * timeouts.
    */
   readonly now: () => Time
-  /** Milliseconds since 1970 as this machine has them: for what is good until a time of day. */
+  /** The system clock in Unix milliseconds. Use it for absolute expiry times. */
   readonly wallTime: () => Time
-  /** The sessions with hosts; set once when the server is up. */
+  /** The hub that holds the host sessions. It is set once, when the server starts. */
   readonly hub: () => Hub
-  /** Everything that changes the world runs in a turn: read, decide, commit, patch, and only then the next. */
+  /**
+   * The global lock. Every state change reads, decides, commits and patches under it before the next one
+   * begins.
+   */
   readonly turn: Turn
-  /** Says that something about a cluster changed (null: about every one): a plan follows soon. */
+  /** Schedules a reconcile round for a cluster that changed, or for all clusters if null. */
   readonly wake: (cluster: string | null) => void
-  /** Commits an event that nothing else is changed with. */
+  /** Commits a single event with no other change. */
   readonly tell: (event: NewEvent) => Promise<void>
-  /** Tells whoever listens of an event that is stored; `commit` does so. */
+  /** Passes an already stored event to the subscribers. `commit` calls this. */
   readonly announce: (event: Event) => void
   /** Calls back for each new event until the returned function is called. */
   readonly listen: (listener: (event: Event) => void) => () => void

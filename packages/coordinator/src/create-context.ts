@@ -28,29 +28,29 @@ import type { Opened, OpenOptions } from './store/sqlite/open.ts'
 import { createTurn } from './turn.ts'
 import { loadWorld } from './world/load.ts'
 
-/** What a start takes: where it lives, what ships beside it, its version and log; `onCommit` is for tests. */
+/** Options for starting a coordinator. `onCommit` is for tests. */
 export type StartOptions = Omit<OpenOptions, 'now'> & {
   readonly home: Home
   readonly assetsFolder: string
   readonly version: string
   readonly log: Log
-  /** See Context; counted on from the start's `wallTime`. */
+  /** See Context. Defaults to a monotonic clock anchored to `wallTime` at startup. */
   readonly now?: () => number
-  /** See Context; `now` where only that is given, else this machine's. */
+  /** See Context. Defaults to `now` if given, otherwise to the system clock. */
   readonly wallTime?: () => number
-  /** Addresses of this machine; none where it is not known. */
+  /** This machine's IP addresses. Empty if unknown. */
   readonly addresses?: readonly string[]
-  /** See Context; a folder of its home. */
+  /** See Context. Defaults to a folder in the data directory. */
   readonly copies?: CopyStore
-  /** See Context; what the file system says. */
+  /** See Context. Defaults to querying the file system. */
   readonly freeBytes?: Context['freeBytes']
-  /** On the way to releases of k3s; none. */
+  /** HTTP proxies for fetching k3s releases. Defaults to none. */
   readonly proxies?: Proxies
-  /** See Context; 8 s. */
+  /** See Context. Defaults to 8 s. */
   readonly patienceMs?: number
 }
 
-/** A context with what its owner does with it: the hub is set once, and all is closed at the end. */
+/** A context with the handles that its owner needs to set the hub once and to shut everything down. */
 export type OpenedContext = {
   readonly context: Context
   readonly loop: Loop
@@ -58,7 +58,7 @@ export type OpenedContext = {
   readonly setHub: (hub: Hub) => void
 }
 
-/** Opens the database, reads the world and raises the epoch; nothing listens and nothing is planned yet. */
+/** Opens the database, loads the state and increments the epoch. It doesn't start listening or planning. */
 export const createContext = async (options: StartOptions): Promise<OpenedContext> => {
   const {
     home,
@@ -83,7 +83,7 @@ export const createContext = async (options: StartOptions): Promise<OpenedContex
   const events = announcing()
   await loadRestore({ db, world, removals, now, log, ...events })
   const held: { hub: Hub | null } = { hub: null }
-  // Its clock ticks from here on: what takes long, or fails, comes before it.
+  // The reconciler's timer starts here, so anything slow or likely to fail must come before this line.
   const loop = createLoop(() => context)
   const context: Context = {
     db,
@@ -122,7 +122,10 @@ export const createContext = async (options: StartOptions): Promise<OpenedContex
   return { context, loop, opened, setHub: (hub) => void (held.hub = hub) }
 }
 
-/** The database and the list beside it know the same removals from here on, whichever of them is older. */
+/**
+ * Merges the revocations in the database and in the revocation file in both directions, because either may be
+ * older.
+ */
 const holdRemovals = async (
   { db }: Opened,
   { home, now }: { readonly home: Home; readonly now: number },

@@ -4,7 +4,8 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { runProgram } from './program.ts'
 
-// Each file of a coordinator as a power cut, a newer version or a hand leaves it. `recover` opens all of them, as a start does.
+// Damages each coordinator file as a power cut, a newer version or a manual edit would. The tests use
+// `recover` because it opens the same files as startup.
 
 const held = { folder: mkdtempSync(join(tmpdir(), 'drover-damaged-')), whole: '', root: '' }
 held.whole = join(held.folder, 'whole')

@@ -1,28 +1,28 @@
 import type { Context } from './context.ts'
 import type { Running } from './start.ts'
 
-/** Less than this is no harm on any screen. */
+/** A smaller skew doesn't matter in displayed times. */
 const APART_MS = 5_000
 const EVERY_MS = 60_000
 
 type Looked = Pick<Context, 'now' | 'wallTime' | 'world'>
 
 /**
- * Whether the machine's clock was set since the start, and nothing is under way that a new start would hold
- * up.
+ * Whether the system clock was changed since startup and no order or run is in progress that a restart would
+ * delay.
  */
 const isDue = ({ now, wallTime, world }: Looked): boolean =>
   Math.abs(wallTime() - now()) > APART_MS &&
   [...world.orders.values()].every(({ endedAt, state }) => endedAt !== null || state.kind === 'abandoned') &&
   [...world.runs.values()].every(({ endedAt, state }) => endedAt !== null || state.kind === 'asking')
 
-/** What there is to follow the clock with: `begin` starts a coordinator. */
+/** `begin` starts a coordinator, and `failed` is called if a restart fails. */
 type Follow<R> = { readonly begin: () => Promise<R>; readonly failed: (error: unknown) => void }
 
 /**
- * Runs a coordinator, and starts it again within this process once the machine's clock was set, as soon as
- * nothing is under way: ages go by a clock of its own, and the times that people see would stay wrong. Gives
- * how to look now, and how to stop.
+ * Runs a coordinator and restarts it in-process, once it is idle, after the system clock was changed. Its
+ * monotonic clock is anchored at startup, so displayed times would otherwise stay wrong. Returns functions to
+ * check immediately and to stop.
  */
 export const followClock = async <
   R extends Pick<Running, 'stop'> & { readonly context: Looked & Pick<Context, 'log'> },

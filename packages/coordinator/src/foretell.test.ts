@@ -26,7 +26,7 @@ it('tells once of what lasts, and again only when it has begun anew', async () =
   await look(3, first)
   await look(4, first)
   expect(await told()).toBe(1)
-  await look(0, first) // a snapshot came
+  await look(0, first) // A snapshot was taken, so the warning clears.
   await look(3, first)
   expect(await told()).toBe(2)
 })

@@ -11,13 +11,13 @@ import type { ClusterRow } from './store/clusters.ts'
 import type { NewEvent } from './store/events.ts'
 import { readSetting } from './store/settings.ts'
 
-/** The setting with what was told and still holds. */
+/** Key of the setting that lists the warnings that were already emitted and still apply. */
 const TOLD = 'foretold'
 
-/** What is ahead of clusters, by cluster and kind. */
+/** Warnings about upcoming problems, keyed by cluster and message code. */
 export type Ahead = ReadonlyMap<string, NewEvent>
 
-/** These have events of their own. */
+/** Findings that are skipped here because other code emits events for them. */
 const TOLD_ELSEWHERE: readonly string[] = ['finding.no-snapshot', 'finding.repair-blocked']
 const isNews = ({ said }: Finding): boolean => !TOLD_ELSEWHERE.includes(said.code)
 
@@ -29,7 +29,7 @@ const aheadOf = ({ world, now }: Context, cluster: ClusterRow): readonly (readon
     .map(({ said }) => [`${cluster.name} ${said.code}`, { at, cluster: cluster.name, said }])
 }
 
-/** What the coordinator itself needs; of tokens there may be several. */
+/** Warnings about the coordinator itself. The key includes the id, because several tokens may be expiring. */
 const aheadHere = async (context: Context): Promise<readonly (readonly [string, NewEvent])[]> =>
   (await findAheadHere(context)).map(({ said }) => [
     ` ${said.code} ${String(said.args['id'] ?? '')}`,
@@ -37,8 +37,8 @@ const aheadHere = async (context: Context): Promise<readonly (readonly [string, 
   ])
 
 /**
- * Tells an event for each thing ahead of a cluster, or of the coordinator, that was there at the look before
- * too, and was not told since it began; returns what there is now.
+ * Emits one event for each upcoming problem of a cluster or the coordinator, once two consecutive polls have
+ * found it. Returns the current warnings for the next poll.
  */
 export const foretell = async (context: Context, before: Ahead): Promise<Ahead> => {
   const clusters = [...context.world.clusters.values()]
@@ -58,7 +58,7 @@ export const foretell = async (context: Context, before: Ahead): Promise<Ahead> 
   return ahead
 }
 
-/** The background task around {@link foretell}: it remembers what the previous run found. */
+/** Wraps {@link emitEarlyWarnings} as a background task that remembers the previous poll's warnings. */
 export const createForeteller = (context: Context): (() => Promise<void>) => {
   let ahead: Ahead = new Map()
   return async () => {

@@ -1,16 +1,16 @@
 import { statfs } from 'node:fs/promises'
 
-/** Stays free on the disk beside whatever is put there, in bytes: the database needs it more. */
+/** Disk space that is always left free for the database when other files are stored. */
 export const FLOOR = 268_435_456
 const MIB = 1_048_576
 
-/** How many bytes the disk of a path has left for others than root. */
+/** Returns the bytes available to non-root users on the file system that contains the path. */
 export const freeOn = async (path: string): Promise<number> => {
   const { bavail, bsize } = await statfs(path)
   return bavail * bsize
 }
 
-/** What is said where `free` bytes are less than are needed for something; null where they are enough. */
+/** Returns the error text if `free` is less than `needed`, otherwise null. */
 export const tooLittle = (free: number, needed: number, what: string): string | null =>
   free >= needed
     ? null

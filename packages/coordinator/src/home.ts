@@ -39,26 +39,27 @@ export const SettingsSchema = z.strictObject({
   version: z.literal(1),
   listen: z.strictObject({ host: z.string(), port: z.int().min(1).max(65_535) }),
   advertise: z.array(UrlSchema).min(1).max(16),
-  /** A mirror of the k3s releases, `<base>/<version>/<file>`, where upstream is not asked for their sums. */
+  /**
+   * A mirror of the k3s releases, laid out as `<base>/<version>/<file>`. When set, checksums are fetched from
+   * it instead of upstream.
+   */
   releaseBase: MirrorSchema.optional(),
   /**
-   * Who says which release `stable` or `1.36` is now, `<base>/<channel>`; default: `channels` of the mirror,
-   * else upstream.
+   * The server that resolves channels such as `stable` or `1.36`, at `<base>/<channel>`. Defaults to
+   * `channels` on the mirror, or upstream without a mirror.
    */
   channelBase: MirrorSchema.optional(),
-  /** Networks that get `/metrics` without a token. */
+  /** Networks that may read `/metrics` without a token. */
   metricsFrom: z
     .array(z.union([z.cidrv4(), z.cidrv6()]))
     .max(64)
     .optional(),
 })
-/** See {@link SettingsSchema}. */
 export type Settings = z.infer<typeof SettingsSchema>
 
-/** The coordinator's folder: where each thing is. */
+/** The paths of the files and folders in the coordinator's data directory. */
 export type Home = ReturnType<typeof homeAt>
 
-/** Paths below the coordinator's folder. */
 export const homeAt = (root: string) => ({
   root,
   settings: join(root, 'config.json'),
@@ -75,14 +76,14 @@ export const homeAt = (root: string) => ({
   tlsCertificate: join(root, 'keys', 'tls.crt'),
 })
 
-/** What the coordinator holds in its keys folder. */
+/** The contents of the coordinator's keys folder. */
 export type Keys = {
   readonly signing: SigningKey
   readonly kek: Uint8Array
   readonly tlsKey: string
   readonly tlsCertificate: string
   readonly pin: string
-  /** How each earlier signing key has named the next one, the oldest first. */
+  /** Signed records in which each earlier signing key names its successor, oldest first. */
   readonly succession: readonly string[]
 }
 
@@ -99,7 +100,10 @@ export const writeDurably = (path: string, content: string | Uint8Array): void =
   closeSync(folder)
 }
 
-/** Makes folders and keys where they are missing; what is there is never replaced. */
+/**
+ * Creates the data directory's folders and keys if they are missing, and writes the settings. Existing keys
+ * are never replaced.
+ */
 export const makeHome = async (home: Home, settings: Settings): Promise<void> => {
   for (const folder of [home.root, home.keys, home.backups, home.artifacts]) {
     mkdirSync(folder, { recursive: true, mode: 0o700 })
@@ -118,7 +122,10 @@ export const makeHome = async (home: Home, settings: Settings): Promise<void> =>
   writeDurably(home.settings, `${JSON.stringify({ ...keptSettings(home), ...settings }, null, 2)}\n`)
 }
 
-/** Mirrors and networks were written by hand: setting up again keeps them, unless the file is damaged. */
+/**
+ * Returns the hand-edited settings (mirrors and metrics networks), which survive a repeated `init` unless the
+ * file is damaged.
+ */
 const keptSettings = (home: Home): Pick<Settings, 'releaseBase' | 'channelBase' | 'metricsFrom'> => {
   const read = SettingsSchema.safeParse(existsSync(home.settings) ? settingsIn(home) : null)
   const { releaseBase, channelBase, metricsFrom } = read.success ? read.data : {}
@@ -129,7 +136,9 @@ const keptSettings = (home: Home): Pick<Settings, 'releaseBase' | 'channelBase' 
   }
 }
 
-/** What is in the file of settings, null where that isn't JSON; refuses what only a newer version knows. */
+/**
+ * Parses the settings file, returning null if it isn't JSON. Throws if a newer version of Drover wrote it.
+ */
 const settingsIn = ({ settings }: Home): unknown => {
   const found = parsed(readFileSync(settings, 'utf8'))
   const { version } = z
@@ -149,14 +158,17 @@ const parsed = (text: string): unknown => {
   }
 }
 
-/** A certificate for the addresses that hosts are told; with a new key unless one is given. */
+/** Creates a TLS certificate for the advertised addresses, with a new key unless one is given. */
 export const makeTls = ({ advertise }: Settings, keyPem?: string): Promise<Certificate> => {
   const hosts = advertise.map((url) => new URL(url).hostname.replaceAll(/[[\]]/g, ''))
   const names = [...new Set([...hosts, 'localhost', '127.0.0.1'])]
   return makeCertificate({ names, ...(keyPem === undefined ? {} : { keyPem }) })
 }
 
-/** The key comes first: a certificate that isn't of it is made again at the next start. */
+/**
+ * Writes the key before the certificate. After a crash in between, the next startup regenerates the
+ * mismatched certificate.
+ */
 export const writeTls = (home: Home, { keyPem, certificatePem }: Certificate): void => {
   writeDurably(home.tlsKey, keyPem)
   writeDurably(home.tlsCertificate, certificatePem)
@@ -169,7 +181,7 @@ const renewCertificate = async (home: Home, settings: Settings): Promise<void> =
   writeDurably(home.tlsCertificate, made.certificatePem)
 }
 
-/** Reads the settings; says what to do where there are none. */
+/** Reads the settings. If they are missing or invalid, the error explains how to fix that. */
 export const readSettings = (home: Home): Settings => {
   if (!existsSync(home.settings))
     throw new DroverError(
@@ -202,10 +214,10 @@ const read32 = (path: string): Uint8Array => {
   return new Uint8Array(Buffer.from(text, 'hex'))
 }
 
-/** Reads the key that secrets are encrypted with. */
+/** Reads the key-encryption key that protects stored secrets. */
 export const readKek = ({ kek }: Home): Uint8Array => read32(kek)
 
-/** Reads all keys; refuses loose modes and files that are not keys. */
+/** Reads all keys. Throws if other users can read a key file or if it holds no valid key. */
 export const readKeys = async (home: Home): Promise<Keys> => {
   const signing = signingKey(read32(home.signing))
   const kek = readKek(home)
@@ -215,8 +227,8 @@ export const readKeys = async (home: Home): Promise<Keys> => {
 }
 
 /**
- * What leads to the present signing key. A last line that names another one is left from a change that was
- * cut short: it was never told to anybody.
+ * Reads the succession records up to the current signing key. A trailing record for another key is left over
+ * from an interrupted rotation and was never sent, so it is dropped.
  */
 const readSuccession = ({ succession }: Home, { publicKey }: SigningKey): readonly string[] => {
   const lines = existsSync(succession) ? readFileSync(succession, 'utf8').split('\n') : []
@@ -227,7 +239,10 @@ const readSuccession = ({ succession }: Home, { publicKey }: SigningKey): readon
 const namesKey = (word: string, publicKey: Uint8Array): boolean =>
   Buffer.from(word, 'base64url').includes(`"key":"${toText(publicKey)}"`)
 
-/** Replaces the signing key by one that the present one names; `serial`: the epoch of the next start. */
+/**
+ * Replaces the signing key, and has the old key sign a record that names the new one. `serial` is the epoch
+ * of the next startup.
+ */
 export const replaceSigningKey = (home: Home, keys: Keys, serial: number): void => {
   const next = generateSigningPair()
   const record = { serial, key: toText(next.publicKey), pin: keys.pin }
@@ -251,8 +266,8 @@ const readTlsKey = ({ tlsKey, tlsCertificate }: Home): string => {
 }
 
 /**
- * The certificate with its pin; one that is missing, damaged or of another key is made again from its key,
- * with the pin of that.
+ * Reads the TLS certificate and its pin. A certificate that is missing, damaged or doesn't match the key is
+ * regenerated from the key.
  */
 const readCertificate = async (home: Home, tlsKey: string): Promise<Pick<Keys, 'tlsCertificate' | 'pin'>> => {
   const { pinOf } = await import('./hub/certificate.ts')

@@ -1,9 +1,12 @@
 import { setImmediate } from 'node:timers/promises'
 
-/** After so many ms others are served: each time whoever waits for the whole waits for them. */
+/** How long to work before yielding to the event loop. Each yield also delays the caller. */
 const BREATH = 12
 
-/** What `make` makes of each item, in order; however many there are, others are served in between. */
+/**
+ * Maps the items in order, yielding to the event loop periodically so that a long list doesn't block other
+ * work.
+ */
 export const inPieces = async <T, R>(items: Iterable<T>, make: (item: T) => R): Promise<R[]> => {
   const made: R[] = []
   let began = performance.now()

@@ -20,7 +20,7 @@ beforeEach(() => {
 afterEach(() => rmSync(held.root, { recursive: true }))
 
 const names = (): string[] => readdirSync(homeAt(held.root).backups)
-/** An hour later; the disk holds so many bytes, and nothing but backups is on it. */
+/** Advances one hour and takes a backup. The fake disk has `fixture.disk` bytes and holds only backups. */
 const hour = async (): Promise<void> => {
   held.hour += 1
   const place = {

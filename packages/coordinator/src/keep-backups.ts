@@ -8,7 +8,7 @@ import { forgetAnswers } from './store/requests.ts'
 const HOUR = 3_600_000
 const KEPT = 24
 
-/** Writes a whole, verified copy of the database to a file. */
+/** Writes a complete, verified backup of the database to a file. */
 export type Backup = (file: string) => Promise<void>
 type Place = Pick<Context, 'home' | 'db' | 'freeBytes' | 'now'>
 
@@ -16,15 +16,15 @@ const listBackups = async (home: Context['home']): Promise<string[]> =>
   (await readdir(home.backups)).filter((name) => /^drover-.*\.db$/.test(name)).toSorted()
 
 /**
- * Writes a copy of the database beside the newest ones of before, 24 in all. Old ones go first, and more of
- * them where the disk has little room, so that the newest but one stays until there is a newer; throws
- * storage.full where that is not enough.
+ * Writes a database backup and retains the newest 24. Old backups are deleted first, and more of them if disk
+ * space is short, but never the newest one. Throws `storage.full` if there is still too little space.
  */
 export const backUp = async ({ home, db, freeBytes, now }: Place, backup: Backup): Promise<void> => {
   const old = await listBackups(home)
   const remove = (name: string): Promise<void> => rm(join(home.backups, name))
   for (const name of old.splice(0, old.length - (KEPT - 1))) await remove(name)
-  // One copy, and room for the database to grow by as much: it is small also where the disk is.
+  // Require space for one backup and for the database to double. This scales with the database, so it also
+  // works on small disks.
   const needed = 2 * (await stat(home.database)).size
   const missing = async (): Promise<string | null> =>
     tooLittle(await freeBytes(home.backups), needed, 'a backup of its database')
@@ -37,7 +37,7 @@ export const backUp = async ({ home, db, freeBytes, now }: Place, backup: Backup
 
 const nameOf = (at: number): string => `drover-${new Date(at).toISOString().replaceAll(/[:.]/g, '-')}.db`
 
-/** Names are sorted by time: where the clock was set back, the newest still has to be the last. */
+/** Backups are ordered by file name, so the new name must sort last even if the clock was set back. */
 const nameAfter = (newest: string | undefined, now: number): string => {
   const name = nameOf(now)
   if (newest === undefined || name > newest) return name

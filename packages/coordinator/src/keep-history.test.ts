@@ -42,7 +42,7 @@ const orderOf = (id: string, { cluster, days, isOpen = false }: Made): OrderRow 
   endedAt: isOpen ? null : NOW - days * DAY,
 })
 
-/** A run with its approved plan and one step, all of one time. */
+/** Inserts a run with its approved plan and one order, all with the same timestamp. */
 const addRun = async (db: Db, name: string, made: Made): Promise<void> => {
   const at = NOW - made.days * DAY
   await addPlan(db, `fc-${name}`, made)
@@ -141,7 +141,7 @@ describe('the past', () => {
   })
 })
 
-/** What may be read from its beginning: clusters, and what ends after the first rows in the order wanted. */
+/** Table scans that are allowed: the cluster table, and ordered scans that stop after the first rows. */
 const MAY_SCAN = /^SCAN (?:cluster\b|event$|audit$|run USING INDEX runs_by_start$)/
 const scans = (plans: readonly string[]): readonly string[] =>
   plans.filter((line) => line.startsWith('SCAN') && !MAY_SCAN.test(line))

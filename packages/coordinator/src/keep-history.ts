@@ -3,14 +3,14 @@ import type { Context } from './context.ts'
 import { endOf, type Kept, RETENTION } from './store/retention.ts'
 import { transact } from './store/transact.ts'
 
-/** A bite that took longer than this, in ms, is followed by a smaller one. */
+/** A batch that takes longer than this is followed by a smaller one. */
 const LONG = 5
-/** Between two bites everybody else has the database, for so many ms. */
+/** Pause between batches, which leaves the database to other work. */
 const PAUSE = 50
 const [FEWEST, MOST] = [10, 500]
 
 type Place = Pick<Context, 'db' | 'now'>
-/** `pause` in ms, where it is not the product's. */
+/** `pause` overrides the default pause between batches, in milliseconds. */
 type Pace = { readonly signal?: AbortSignal; readonly pause?: number }
 
 const forget = async ({ db, now }: Place, kept: Kept, { signal, pause = PAUSE }: Pace): Promise<number> => {
@@ -28,8 +28,8 @@ const forget = async ({ db, now }: Place, kept: Kept, { signal, pause = PAUSE }:
 }
 
 /**
- * Lets go of what is older than the table of retention says, a few rows at a time, so that nobody waits for
- * it; returns how many. Ends early where the signal says so.
+ * Deletes rows that are past their retention period, in small batches so that other work isn't blocked.
+ * Returns the number deleted, and stops early if the signal aborts.
  */
 export const forgetOld = async (place: Place, pace: Pace = {}): Promise<number> => {
   let all = 0
@@ -37,7 +37,7 @@ export const forgetOld = async (place: Place, pace: Pace = {}): Promise<number> 
   return all
 }
 
-/** The background task around {@link forgetOld}. */
+/** Wraps {@link deleteExpiredRows} as a background task. */
 export const pruneHistory = async (context: Context, signal: AbortSignal): Promise<void> => {
   const count = await forgetOld(context, { signal })
   if (count === 0) return

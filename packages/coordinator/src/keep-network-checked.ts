@@ -4,12 +4,16 @@ import { checkNetwork } from './intake/check-network.ts'
 import type { ClusterRow } from './store/clusters.ts'
 
 /**
- * In ms. Routes of the pod network take a moment after a run; what was wrong is soon looked at again, so that
- * `drover status` stops naming it; and the rest now and then, since others change networks too.
+ * Delays before the next network check. Pod network routes need a moment after a run, and a fault is
+ * rechecked soon so that `drover status` stops showing it once fixed. A healthy network is rechecked hourly,
+ * because it can change outside Drover.
  */
 const AFTER = { run: 20_000, fault: 60_000, well: 3_600_000 } as const
 
-/** True where the paths of a cluster are to be probed now. Not during a run: that opens and closes ports. */
+/**
+ * Whether a cluster's network paths should be probed now. Never during a run, because runs open and close
+ * ports.
+ */
 export const isCheckDue = ({ world, now }: Pick<Context, 'world' | 'now'>, { name }: ClusterRow): boolean => {
   const endedAt = world.runs.get(name)?.endedAt ?? null
   if (endedAt === null || now() - endedAt < AFTER.run) return false
@@ -18,7 +22,10 @@ export const isCheckDue = ({ world, now }: Pick<Context, 'world' | 'now'>, { nam
   return now() - last.at >= (last.findings.some(({ level }) => level !== 'note') ? AFTER.fault : AFTER.well)
 }
 
-/** Probes a cluster's paths. A check only reads and may wait long for hosts, so a stop doesn't wait for it. */
+/**
+ * Probes a cluster's network paths. The check is read-only and may wait long for hosts, so shutdown doesn't
+ * wait for it.
+ */
 export const checkNetworkUntil = (
   context: Context,
   cluster: ClusterRow,

@@ -1,6 +1,6 @@
 import { pino } from 'pino'
 
-/** Structured log: fields first, then the sentence. Only allow-listed fields are logged. */
+/** A structured logger that takes the fields first, then the message. Only allow-listed fields are logged. */
 export type Log = {
   readonly info: (fields: LogFields, sentence: string) => void
   readonly warn: (fields: LogFields, sentence: string) => void

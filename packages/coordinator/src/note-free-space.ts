@@ -5,10 +5,10 @@ import { type FreeSpace, settingOf } from './world/free-space.ts'
 import type { World } from './world/world.ts'
 
 const DAY = 86_400_000
-/** So many days are enough to see where it goes. */
+/** Eight daily samples are enough to see the trend. */
 const KEPT = 8
 
-/** What a host's disk has left now, where a day has passed since that was noted last; else null. */
+/** Returns a new free-space sample for an online host, or null if the last one is less than a day old. */
 const newOf = ({ hosts, live, freeSpace }: World, id: HostId, now: Time): FreeSpace | null => {
   const free = hosts.get(id)?.inventory.sections.state?.data.freeMb
   const last = freeSpace.get(id)?.at(-1)?.[0]
@@ -16,7 +16,7 @@ const newOf = ({ hosts, live, freeSpace }: World, id: HostId, now: Time): FreeSp
   return free === undefined || !isDue || live.get(id)?.online !== true ? null : [now, free]
 }
 
-/** Notes once a day what the disk of each connected host has left, and stores it. Call it in a turn. */
+/** Stores one free disk space sample per day for each connected host. Call it while holding the lock. */
 export const noteFreeSpace = async (context: Context): Promise<void> => {
   const { hosts, freeSpace } = context.world
   const now = context.now()

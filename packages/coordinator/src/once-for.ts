@@ -1,6 +1,6 @@
 /**
- * `make`, asked once for each source and remembered for as long as that lives. Only for sources that are
- * never changed in place, as all that the world holds.
+ * Memoizes a function by the identity of its argument, in a WeakMap. Use it only for arguments that are never
+ * mutated, such as the rows in the fleet state.
  */
 export const onceFor = <S extends object, T>(make: (source: S) => T): ((source: S) => T) => {
   const known = new WeakMap<S, { readonly made: T }>()

@@ -5,9 +5,9 @@ import { stateFault } from './state-fault.ts'
 import { type Opened, openSqlite, type OpenOptions } from './store/sqlite/open.ts'
 
 /**
- * Opens the database of a coordinator. One that is damaged is refused with the backup to go back to, and so
- * is an empty or missing one where there are backups: to SQLite it would be a new one, without hosts and
- * clusters.
+ * Opens the coordinator's database. If it is damaged, the error names the database backup to restore. A
+ * missing or empty file is also refused when backups exist, because SQLite would silently start a new
+ * database without hosts and clusters.
  */
 export const openDatabase = async (home: Home, options: OpenOptions): Promise<Opened> => {
   const { database, backups } = home

@@ -1,6 +1,6 @@
 import { networkInterfaces } from 'node:os'
 
-/** The addresses of the machine that this process runs on, loopback left out. */
+/** Returns this machine's IP addresses, excluding loopback. */
 export const ownAddresses = (): readonly string[] =>
   Object.values(networkInterfaces()).flatMap((addresses) =>
     (addresses ?? []).filter(({ internal }) => !internal).map(({ address }) => address),

@@ -37,19 +37,22 @@ Next: start it with \`drover-coordinator serve\`; a service with \`systemctl res
 above to \`drover login\` on standard input. It has an admin's token in it, which isn't shown again.
 `
 /**
- * What the program is started with: the folder that it lies in, that of its data, its version, how it serves
- * until it is told to end, and where it says things and asks.
+ * The program's environment: its install folder (`here`), data directory (`root`), version, server entry
+ * point and terminal.
  */
 export type Surroundings = Terminal & {
   readonly here: string
   readonly root: string
   readonly version: string
-  /** The data folder is locked for it until it calls `unlock`, or the process ends. */
+  /** Starts the server. The data directory stays locked until it calls `unlock` or the process exits. */
   readonly serve: (place: Place, unlock: () => void) => Promise<void>
   readonly err: (text: string) => void
 }
 
-/** Each gives the exit code, 0 without one, once it has done its work or, for `serve`, begun it. */
+/**
+ * The subcommands by name. Each resolves with its exit code (0 if void) when it has finished, or for `serve`,
+ * when it has started.
+ */
 type Commands = Readonly<Record<string, (args: readonly string[]) => Promise<number | void>>>
 
 const commandsOf = ({ here, root, version, serve, out, err, ask }: Surroundings): Commands => {
@@ -90,7 +93,8 @@ const commandsOf = ({ here, root, version, serve, out, err, ask }: Surroundings)
 
 const textOf = (error: unknown, root: string): string => {
   if (error instanceof DroverError) {
-    // what stands in the table helps a caller of the API there, not somebody who types here
+    // For these codes, the generic remedy in ERRORS is meant for API clients and doesn't help on the command
+    // line.
     const saysAll = ['request.invalid', 'resource.unknown', 'internal'].includes(error.code)
     return saysAll ? error.message : `${error.message}\n${ERRORS[error.code].remedy}`
   }
@@ -109,7 +113,7 @@ const systemErrorText = (error: Error, root: string): string => {
   return `this user can't use ${path} (${code}).\nRun it as root, or set DROVER_HOME to a folder of your own.`
 }
 
-/** The user that a path belongs to; null where that can't be seen. */
+/** Returns the uid of a path's owner, or null if it can't be read. */
 const ownerOf = (path: string): number | null => {
   try {
     return statSync(path).uid
@@ -118,7 +122,7 @@ const ownerOf = (path: string): number | null => {
   }
 }
 
-/** Carries out one command line and gives the exit code: 1 where it failed, 2 for a command that there isn't. */
+/** Executes one command line and returns the exit code: 1 on failure, 2 for an unknown command. */
 export const runProgram = async (argv: readonly string[], around: Surroundings): Promise<number> => {
   const [typed = '--help', ...rest] = argv
   const asksForHelp = typed === '-h' || rest.some((word) => word === '--help' || word === '-h')

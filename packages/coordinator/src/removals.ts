@@ -4,8 +4,8 @@ import type { Changes } from './store/changes.ts'
 import { isDiskFault } from './store/is-disk-fault.ts'
 
 /**
- * Hosts and tokens that were removed for good, by id. They are kept beside the database, so that no older
- * copy of it lets one of them in again.
+ * The ids of permanently removed hosts and revoked tokens. They are kept in a file next to the database, so
+ * that restoring an older database backup can't readmit them.
  */
 export type Removals = {
   readonly has: (id: string) => boolean
@@ -20,7 +20,10 @@ const read = (file: string): string[] =>
         .filter((line) => /^[a-z0-9-]+$/.test(line))
     : []
 
-/** Reads the file; each addition writes it whole. Where the disk takes no more, the next one does. */
+/**
+ * Loads the revocation file. Every addition rewrites the whole file, so a write that fails on a full disk is
+ * made up by the next one.
+ */
 export const openRemovals = ({ removed }: Pick<Home, 'removed'>): Removals => {
   const ids = new Set(read(removed))
   return {
@@ -38,7 +41,7 @@ export const openRemovals = ({ removed }: Pick<Home, 'removed'>): Removals => {
   }
 }
 
-/** The ids that changes remove for good. */
+/** Returns the ids of the hosts and API tokens that the changes revoke. */
 export const removedBy = ({ hosts = [], apiTokens = [] }: Changes): readonly string[] => [
   ...hosts.filter(({ state }) => state === 'revoked').map(({ id }) => id),
   ...apiTokens.filter((token) => token.revoked_at !== null).map(({ id }) => id),

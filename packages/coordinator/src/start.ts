@@ -15,7 +15,7 @@ import { storeTold } from './store-told.ts'
 import { createTasks } from './tasks/index.ts'
 import { startTasks } from './tasks/runner.ts'
 
-/** A running coordinator; `port` is the one that it listens on. */
+/** A running coordinator. `port` is the port that it actually listens on. */
 export type Running = {
   readonly context: Context
   readonly app: Api
@@ -24,10 +24,10 @@ export type Running = {
   readonly stop: () => Promise<void>
 }
 
-/** Other limits than the product's, of the hub and of the API: for a bench whose hosts all have one address. */
+/** Overrides for the hub and API limits, for benchmarks in which all hosts share one address. */
 type Limits = { readonly policy?: Partial<HubPolicy>; readonly limits?: ApiLimits }
 
-/** Builds everything once and listens; whatever is wrong is said before anything is opened to the network. */
+/** Builds the coordinator and starts listening. Configuration errors are thrown before any port is opened. */
 export const start = async ({
   policy = {},
   limits = API_LIMITS,

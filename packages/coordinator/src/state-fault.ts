@@ -1,5 +1,5 @@
 import { DroverError } from '@drover/protocol'
 
-/** A file of the coordinator that it can't use: why, and what to do about it. */
+/** Builds the error for an unusable file in the data directory, with the problem and how to fix it. */
 export const stateFault = (path: string, why: string, next: string): DroverError =>
   new DroverError('request.invalid', `${path} ${why}.\n${next}`)

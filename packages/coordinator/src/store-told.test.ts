@@ -18,7 +18,7 @@ beforeEach(async () => {
 })
 afterEach(() => world.coordinator.remove())
 
-/** All hosts tell something new. */
+/** Has every host report changed facts. */
 const tellNews = async (brand: string): Promise<void> => {
   for (const host of HOSTS) {
     host.facts = { ...host.facts, config: { text: brand, overridden: {} } }
@@ -40,7 +40,7 @@ describe('what hosts tell', () => {
     expect(await stored()).toEqual(known())
     const { commits } = world
     await storeTold(world.coordinator.context)
-    expect([commits, world.commits]).toEqual([2, 2]) // the hook is called before and after each commit
+    expect([commits, world.commits]).toEqual([2, 2]) // The hook is called before and after each commit.
   })
 
   it('is stored when the coordinator stops', async () => {

@@ -6,14 +6,14 @@ import { isDiskFault } from './store/is-disk-fault.ts'
 import type { HostRow } from './store/hosts.ts'
 import { patchWorld } from './world/patch-world.ts'
 
-/** So many hosts are stored at a time; then everybody else is served for so many ms. */
+/** The number of hosts written per commit, and the pause between commits that lets other work run. */
 const [AT_ONCE, PAUSE] = [10, 100]
 
 type Telling = Pick<Context, 'world'>
 
 /**
- * Takes over what a host tells of itself and will tell again: it counts at once, and is stored with the next
- * {@link storeTold}, so that a host which tells news all the time costs no commit each time.
+ * Applies a host report in memory and queues it for the next {@link flushHostReports}, so that frequent
+ * reports don't each cost a commit. Use it only for data that the host will report again.
  */
 export const takeTold = ({ world }: Telling, row: HostRow): void => {
   patchWorld(world, { hosts: [row] })
@@ -24,8 +24,8 @@ const rowsOf = ({ hosts, unstored }: Context['world'], ids: readonly HostId[]): 
   ids.flatMap((id) => (unstored.has(id) ? (hosts.get(id) ?? []) : []))
 
 /**
- * Stores what hosts have told until now, and nothing that they tell meanwhile. Where the disk takes nothing
- * it stays for the next time. `rest` is taken between one part of them and the next.
+ * Stores the reports of the hosts that are queued when it is called, awaiting `pause` between batches. If the
+ * disk is full, they stay queued for the next flush.
  */
 export const storeTold = async (
   context: Context,
@@ -44,6 +44,9 @@ export const storeTold = async (
   }
 }
 
-/** The background task around {@link storeTold}: it pauses between batches, unless the coordinator stops. */
+/**
+ * Wraps {@link flushHostReports} as a background task. It pauses between batches, unless the coordinator is
+ * stopping.
+ */
 export const flushHostReports = (context: Context, signal: AbortSignal): Promise<void> =>
   storeTold(context, () => wait(PAUSE, null, { signal }).catch(() => undefined))

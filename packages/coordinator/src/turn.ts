@@ -2,17 +2,18 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 import { setImmediate } from 'node:timers/promises'
 
 /**
- * Does work that changes the world alone: nothing else that changes it runs between its reading and its
- * commit.
+ * Runs work under the global lock, so that no other state change happens between its reads and its commit.
  */
 export type Turn = <T>(work: () => Promise<T>) => Promise<T>
 
-/** After so many ms of turns whoever else waits, such as a request that only reads, is served. */
+/**
+ * After this long, the lock yields to the event loop so that other work, such as read-only requests, can run.
+ */
 const BREATH = 5
 
 /**
- * Turns are taken in order of asking. A turn asked for inside a turn would wait for itself, so it is an
- * error.
+ * Creates a first-in, first-out lock. It isn't reentrant: acquiring it while holding it throws, because that
+ * would deadlock.
  */
 export const createTurn = (): Turn => {
   const inside = new AsyncLocalStorage<{ isOver: boolean }>()

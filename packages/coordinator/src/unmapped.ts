@@ -1,2 +1,2 @@
-/** Sockets that take both families tell IPv4 addresses in this form. */
+/** Strips the `::ffff:` prefix with which dual-stack sockets report IPv4 addresses. */
 export const unmapped = (address: string): string => address.replace(/^::ffff:(?=[\d.]+$)/i, '')

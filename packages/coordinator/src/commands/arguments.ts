@@ -7,8 +7,8 @@ type Parsed<O extends Options> = ReturnType<
 >
 
 /**
- * The options and at most `words` other words of a command line. Throws for everything else: an option that
- * the command doesn't have, one without its value, and one that is given twice with two values.
+ * Parses the options and up to `maxPositionals` positional arguments. Throws for an extra argument, an
+ * unknown option, an option without its value, or an option given twice with different values.
  */
 export const readArguments = <const O extends Options>(
   args: readonly string[],

@@ -1,8 +1,8 @@
 import { statSync } from 'node:fs'
 
 /**
- * Does work on files as the user that a folder belongs to, where root is the one who runs this: whoever can
- * write there must not be able to turn root's hand to other files.
+ * When running as root, does file work as the folder's owner. Otherwise a user who can write to the folder
+ * could trick root into touching other files.
  */
 export const asOwnerOf = <T>(root: string, work: () => T): T => {
   const { uid, gid } = statSync(root)

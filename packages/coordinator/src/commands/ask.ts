@@ -1,6 +1,6 @@
 import { createInterface } from 'node:readline/promises'
 
-/** Asks the person at the terminal; null where there is none, or where they leave. */
+/** Prompts the user on the terminal. Returns null if there is no terminal or the input is closed. */
 export const ask = async (question: string): Promise<string | null> => {
   if (!process.stdin.isTTY) return null
   const lines = createInterface({ input: process.stdin, output: process.stderr })

@@ -4,7 +4,7 @@ import { openDatabase } from '../open-database.ts'
 import { isDiskFault } from '../store/is-disk-fault.ts'
 import type { Place } from './init.ts'
 
-/** `backup FILE`: writes a verified copy of the database, and returns what to print. */
+/** `backup FILE`: writes a verified database backup and returns the text to print. */
 export const backUp = async (file: string | undefined, place: Place): Promise<string> => {
   if (file === undefined || file === '')
     throw new DroverError('request.invalid', 'which file? drover-coordinator backup FILE')

@@ -12,7 +12,7 @@ import { readArguments } from './arguments.ts'
 const DAY = 86_400_000
 const LIFE = 365 * DAY
 
-/** What `init` prints as one line of JSON: all that a CLI profile needs. The token is shown this once. */
+/** The JSON line that `init` prints, with everything a CLI profile needs. The token is shown only once. */
 export type InitAnswer = {
   readonly url: string
   readonly pin: string
@@ -21,13 +21,10 @@ export type InitAnswer = {
   readonly token: string
 }
 
-/** What commands that open the database need. */
+/** The data directory, SQLite binding and current time, for commands that open the database. */
 export type Place = { readonly home: Home; readonly nativeBinding?: string; readonly now: number }
 
-/**
- * Makes folders, keys, certificate and settings where they are missing, and an API token of role admin. Safe
- * to repeat.
- */
+/** Creates any missing folders, keys, certificate and settings, and a new admin API token. Safe to repeat. */
 export const init = async (argv: readonly string[], place: Place): Promise<InitAnswer> => {
   const { values } = readArguments(argv, {
     advertise: { type: 'string', multiple: true },
@@ -42,7 +39,7 @@ export const init = async (argv: readonly string[], place: Place): Promise<InitA
   return answer
 }
 
-/** Where hosts are told an IPv6 address, both families are listened to. */
+/** Listens on both IP families if any advertised address is IPv6. */
 const listenOn = (advertise: readonly string[]): string =>
   advertise.some((url) => url.startsWith('https://[')) ? '[::]:8443' : '0.0.0.0:8443'
 
@@ -61,7 +58,10 @@ const settingsFrom = (advertise: readonly string[], listen = listenOn(advertise)
   )
 }
 
-/** `recover`: a new API token, for root on the coordinator, of the role admin unless another is asked for. */
+/**
+ * `recover`: creates a new API token for a user with root access to the coordinator. The role defaults to
+ * admin.
+ */
 export const recover = async (argv: readonly string[], place: Place): Promise<InitAnswer> => {
   const { values } = readArguments(argv, {
     owner: { type: 'string', default: 'admin' },
@@ -100,7 +100,7 @@ const newApiToken = async (
   return { ...placeOfLogin(settings, keys), token: tokenText(token) }
 }
 
-/** Run as root, files belong to whoever owns the folder: the service's own user. */
+/** When running as root, recursively gives the data directory's files to its owner, the service user. */
 export const giveToOwner = (root: string): void => {
   if (process.getuid?.() !== 0 || !existsSync(root)) return
   const { uid, gid } = statSync(root)

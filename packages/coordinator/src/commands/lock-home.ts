@@ -5,11 +5,14 @@ import { asOwnerOf } from './as-owner.ts'
 import type { Place } from './init.ts'
 import { holderOf } from './service.ts'
 
-/** Locks a coordinator's data folder, once per process, and returns how to release it. Throws if it is in use. */
+/**
+ * Locks the data directory, once per process, and returns the release function. Throws if it is already in
+ * use.
+ */
 export const lockHome = (place: Place): (() => void) => {
   const { root, database } = place.home
   const release = asOwnerOf(root, () => {
-    // Created here for its mode, and for an error that names the path.
+    // Create the lock file here to set its mode, and so that an error names the path.
     closeSync(openSync(lockFileOf(database), 'a', 0o600))
     return tryLock(database, place)
   })

@@ -5,8 +5,8 @@ import { transact } from '../store/transact.ts'
 import type { Place } from './init.ts'
 
 /**
- * Sets the stored epoch to the highest that a host has named, so that the next start is above it. Returns
- * what to tell the operator.
+ * Raises the stored epoch to the highest that any host has reported, so that the next startup exceeds it.
+ * Returns the text to print.
  */
 export const promote = async ({ home, now, nativeBinding }: Place): Promise<string> => {
   const { db, close } = await openDatabase(home, {

@@ -27,7 +27,7 @@ const SETTINGS: Settings = {
 }
 const held = {} as { root: string; home: Home; copy: string; said: string }
 
-/** `marker` is 'older' in the copy and 'newer' in the database, which has the later epoch. */
+/** `marker` is 'older' in the backup and 'newer' in the live database, which has the higher epoch. */
 beforeEach(async () => {
   held.root = mkdtempSync(join(tmpdir(), 'drover-restore-'))
   held.said = ''
@@ -71,7 +71,7 @@ const run = (args: readonly string[], answer: string | null = null): Promise<num
 const kept = (): string[] =>
   readdirSync(held.home.root).filter((name) => name.startsWith('drover.db.before-restore-'))
 
-/** A process that writes and is killed leaves a -wal behind, with all that it wrote last. */
+/** Kills a process after it has written, which leaves its last writes in a -wal file. */
 const dieWriting = async (database: string): Promise<void> => {
   const script = `const raw = new (require('better-sqlite3'))(${JSON.stringify(database)})
     raw.pragma('wal_autocheckpoint = 0'); raw.exec("insert into setting (key, value) values ('last', '1')"); console.log('written'); setInterval(() => 0, 1000)`

@@ -10,7 +10,7 @@ import type { Place } from './init.ts'
 import { lockHome } from './lock-home.ts'
 import { holderOf, serviceState, tellService } from './service.ts'
 
-/** Where it says things, and how it asks: null where nobody is there to answer. */
+/** Terminal output and prompting. `ask` resolves with null if there is no user to answer. */
 export type Terminal = {
   readonly out: (text: string) => void
   readonly ask: (question: string) => Promise<string | null>
@@ -21,9 +21,8 @@ const refuse = (text: string): never => {
 }
 
 /**
- * `restore FILE`: puts a copy of the database in its place, with the service stopped meanwhile, and keeps
- * what was there. The copy is judged first; until then, and where the person says no, nothing changes. Gives
- * the exit code.
+ * `restore FILE`: replaces the database with a backup while the service is stopped, and keeps the previous
+ * database. Nothing changes until the backup is validated and the user confirms. Returns the exit code.
  */
 export const restore = async (argv: readonly string[], place: Place, terminal: Terminal): Promise<number> => {
   const { values, positionals } = readArguments(argv, { yes: { type: 'boolean', default: false } }, 1)
@@ -58,7 +57,7 @@ const removeAll = (file: string): void => {
   for (const end of ['', '-wal', '-shm', '-journal']) rmSync(file + end, { force: true })
 }
 
-/** Root reads it, wherever it lies; the copy belongs to the owner of the folder. */
+/** Reads the backup as root, wherever it is, and writes the copy as the data directory's owner. */
 const copyTo = async (fresh: string, file: string, root: string): Promise<void> => {
   const ends = existsSync(`${file}-wal`) ? ['', '-wal'] : ['']
   asOwnerOf(root, () => removeAll(fresh))

@@ -13,7 +13,7 @@ const refuse = (text: string): never => {
 const isTooOld = ({ capability, state }: HostRow): boolean =>
   state !== 'revoked' && capability < Capability.rotation
 
-/** The hosts that would be lost by a new key, by name; and the epoch of the next start. */
+/** The names of the hosts whose agent is too old to accept a new key, and the epoch of the next startup. */
 type Known = { readonly lost: readonly string[]; readonly epoch: number }
 
 const readKnown = async ({ home, now, nativeBinding }: Place): Promise<Known> => {
@@ -30,7 +30,7 @@ const readKnown = async ({ home, now, nativeBinding }: Place): Promise<Known> =>
   }
 }
 
-/** Changes a key on disk, and gives what to say about it. */
+/** Replaces a key on disk and returns a note for the operator. */
 type Change = (place: Place, epoch: number) => Promise<string>
 
 const CHANGES: Readonly<Record<string, Change>> = {
@@ -46,9 +46,9 @@ const CHANGES: Readonly<Record<string, Change>> = {
 }
 
 /**
- * `rotate tls` and `rotate signing`: replaces a key of the coordinator, from its next start on. Hosts and
- * `drover` follow by themselves, since the coordinator proves with its signing key that it is the same one.
- * Returns what to tell the operator.
+ * `rotate tls` and `rotate signing`: replaces a coordinator key, effective at the next startup. Hosts and the
+ * CLI accept it automatically, because the coordinator proves its identity with its signing key. Returns the
+ * text to print.
  */
 export const rotate = async (argv: readonly string[], place: Place): Promise<string> => {
   const { values, positionals } = readArguments(

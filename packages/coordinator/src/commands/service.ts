@@ -5,7 +5,10 @@ import { DroverError } from '@drover/protocol'
 
 const UNIT = 'drover-coordinator.service'
 
-/** Whether systemd runs the coordinator of a folder, or tries to: `none` where it is not the one that does. */
+/**
+ * Returns the state of the systemd service for a data directory. `running` includes starting up, and `none`
+ * means that the service doesn't manage this directory.
+ */
 export const serviceState = (root: string): 'running' | 'stopped' | 'none' => {
   const asked = ['show', UNIT, '--property=LoadState,ActiveState,Environment']
   const { status, stdout } = spawnSync('systemctl', asked, { encoding: 'utf8' })
@@ -19,7 +22,7 @@ export const serviceState = (root: string): 'running' | 'stopped' | 'none' => {
     : 'running'
 }
 
-/** Stops or starts it and waits for that; throws with what systemd says. */
+/** Starts or stops the service and waits for it. Throws with systemd's error text. */
 export const tellService = (what: 'start' | 'stop'): void => {
   const { status, stderr, error } = spawnSync('systemctl', [what, UNIT], { encoding: 'utf8' })
   if (status === 0) return
@@ -27,7 +30,10 @@ export const tellService = (what: 'start' | 'stop'): void => {
   throw new DroverError('request.invalid', `systemd couldn't ${what} ${UNIT}: ${said}`)
 }
 
-/** Another process that has a file open, or null; of other users only root learns that. */
+/**
+ * Returns the pid of another process that has the file open, or null. Only root can see other users'
+ * processes.
+ */
 export const holderOf = (file: string): number | null => {
   const wanted = statSync(file, { throwIfNoEntry: false })
   if (wanted === undefined) return null
@@ -45,7 +51,7 @@ export const holderOf = (file: string): number | null => {
   return found === undefined ? null : Number(found)
 }
 
-/** Processes end, and files close, while they are looked at. */
+/** Ignores errors, because processes can exit and files can close during the scan. */
 const attempt = <T>(look: () => T, otherwise: T): T => {
   try {
     return look()

@@ -8,26 +8,30 @@ import { readSecret, readSecretIds, secretId } from '../store/secrets.ts'
 
 type Assigning = Pick<Context, 'db' | 'keys' | 'log' | 'copies'>
 
-/** The clusters that have had one name: the one that exists, if any, and the deleted ones, oldest first. */
+/** The clusters that have used one name: the existing one, if any, and the deleted ones, oldest first. */
 type Namesakes = {
   readonly name: string
   readonly present: ClusterRow | undefined
   readonly deleted: readonly ClusterIdentity[]
 }
 
-/** The prints of all server tokens that a cluster has had. */
+/** Returns the fingerprints of all server tokens that a cluster has had. */
 const readPrints = async ({ db, keys }: Assigning, cluster: string): Promise<ReadonlySet<string>> => {
   const ids = (await readSecretIds(db)).filter((id) => id.startsWith(secretId(cluster, 'server-token')))
   return new Set(await Promise.all(ids.map(async (id) => tokenPrint(await readSecret(db, id, keys.kek)))))
 }
 
-/** The deleted cluster that existed at a time. The database may no longer know any. */
+/**
+ * Returns the UID of the deleted cluster that existed at a given time, or a placeholder if the database knows
+ * none.
+ */
 const deletedOwner = ({ name, deleted }: Namesakes, at: Time): string =>
   (deleted.find(({ deletedAt }) => at <= (deletedAt ?? 0)) ?? deleted.at(-1))?.uid ?? `${name}.deleted`
 
 /**
- * The owner of a backup without a UID. A snapshot's date comes from a host's clock, so its token counts
- * first. Any token but the present cluster's belongs to the cluster that existed when it was first used.
+ * Finds the owner of a backup without a UID. The token takes precedence, because a snapshot's date comes from
+ * a host's clock. A token that isn't the current cluster's belongs to the cluster that existed when it was
+ * first used.
  */
 const ownerAmong = (all: Namesakes, prints: ReadonlySet<string>, files: readonly CopyFile[]) => {
   const { present } = all
@@ -80,8 +84,8 @@ const assignAfterRollback = async (
 }
 
 /**
- * Gives the backups that older releases stored by name to the UID of their cluster. It runs at every start
- * and decides from stored data alone, so after a kill it finishes with the same result.
+ * Assigns backups that older releases stored by cluster name to the UID of their cluster. It runs at every
+ * startup and uses only stored data, so an interrupted run finishes with the same result.
  */
 export const assignCopies = async (context: Assigning): Promise<void> => {
   const [clusters, identities] = [await readClusters(context.db), await readIdentities(context.db)]

@@ -30,7 +30,7 @@ const { take, forget, pass, api, live, overview } = useBackups(world)
 
 const server = () => world.site.hosts[0]
 const now = (): number => world.coordinator.clock.now()
-/** The server takes a snapshot an hour later, and uploads it. */
+/** Advances one hour, has the server take a snapshot and uploads it. */
 const backUp = async (name: string, aheadMs = 0): Promise<number> => {
   world.coordinator.clock.advance(HOUR)
   const at = now() + aheadMs
@@ -289,7 +289,7 @@ describe('removing backups', () => {
     for (const name of ['a', 'b', 'c']) await backUp(name)
     const { context } = world.coordinator
     const { remove } = context.copies
-    // A turn inside a turn throws.
+    // Acquiring the lock throws if it is already held.
     vi.spyOn(context.copies, 'remove').mockImplementation(async (...args) => {
       await context.turn(() => Promise.resolve())
       return remove(...args)

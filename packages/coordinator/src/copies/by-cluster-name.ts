@@ -1,7 +1,10 @@
 import type { World } from '../world/world.ts'
 import type { CopyRef, CopyStore } from './copy-store.ts'
 
-/** A store in which a snapshot without a UID is of the cluster that has its name, or had it last. */
+/**
+ * Wraps a backup store so that a snapshot without a UID belongs to the cluster that has, or last had, its
+ * cluster name.
+ */
 export const byClusterName = (store: CopyStore, { copyOwners }: Pick<World, 'copyOwners'>): CopyStore => {
   const owned = (copy: CopyRef): CopyRef => ({ ...copy, uid: copy.uid ?? copyOwners.get(copy.cluster) })
   return {

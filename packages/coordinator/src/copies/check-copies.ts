@@ -11,7 +11,10 @@ import { totalOf } from './receive.ts'
 const HOUR = 3_600_000
 const RECHECK_MS = { intact: 24 * HOUR, damaged: HOUR } as const
 
-/** What an error from reading a copy says about it; null for errors that say nothing, such as EMFILE. */
+/**
+ * Returns the damage that a backup read error indicates, or null for errors that don't indicate any, such as
+ * EMFILE.
+ */
 export const damageIn = (error: unknown): string | null => {
   if (error instanceof DroverError) return error.code === 'copy.damaged' ? error.message : null
   const code = error instanceof Error && 'code' in error ? error.code : null
@@ -20,8 +23,9 @@ export const damageIn = (error: unknown): string | null => {
 }
 
 /**
- * Records the result of reading a copy (null: it is intact). A damaged file is never removed for that alone:
- * with a wrong key or an unmounted disk every backup would fail, and none of them is lost.
+ * Records the result of verifying a backup (`damage` is null if it is intact). A damaged file is never
+ * deleted for that reason alone: with a wrong key or an unmounted disk, every backup would fail although none
+ * is lost.
  */
 export const recordCheck = (context: Context, copy: KnownCopy, damage: string | null): Promise<void> =>
   context.turn(async () => {
@@ -75,8 +79,8 @@ const findDamage = async (
 }
 
 /**
- * Checks the size of every copy, and reads those to their end that are due, newest first. One that can't be
- * checked doesn't hold up the others; its error is thrown at the end.
+ * Checks the size of every backup and fully verifies those that are due, newest first. An error on one backup
+ * doesn't stop the others; it is thrown at the end.
  */
 export const checkCopies = async (context: Context, signal: AbortSignal): Promise<void> => {
   const errors: unknown[] = []

@@ -9,7 +9,7 @@ export type CopyFolder = { readonly path: string; readonly cluster: string; read
 /** A cluster's UID is its name, a dot and a suffix. */
 const UID = /^([a-z0-9][a-z0-9-]*)\.[a-z0-9-]+$/
 
-/** The result, or `absent` where the path doesn't exist. Any other error is thrown. */
+/** Resolves with the result, or with `fallback` if the path doesn't exist. Any other error is thrown. */
 export const unlessMissing = <T, A>(work: Promise<T>, absent: A): Promise<T | A> =>
   work.catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return absent
@@ -32,10 +32,10 @@ export const syncFolder = async (path: string): Promise<void> => {
 const isFolder = async (path: string): Promise<boolean> =>
   (await unlessMissing(stat(path), null))?.isDirectory() === true
 
-/** The folder that has the name of a cluster. Throws for a name that could lead elsewhere. */
+/** Returns the folder named after a cluster. Throws for an invalid name, which could escape the root. */
 export const namedFolder = (root: string, cluster: string): string => join(root, NameSchema.parse(cluster))
 
-/** The folder that has the UID of a cluster as its name. */
+/** Returns the folder named after a cluster's UID. */
 export const uidFolder = (root: string, uid: string): string => {
   if (!UID.test(uid)) throw new Error(`${uid} isn't the UID of a cluster`)
   return join(root, uid)
@@ -43,16 +43,16 @@ export const uidFolder = (root: string, uid: string): string => {
 
 const ownerFile = (root: string, cluster: string): string => `${namedFolder(root, cluster)}.owner`
 
-/** The UID of the cluster that owns the folder of this name; null where none has claimed it. */
+/** Returns the UID of the cluster that owns the folder with this name, or null if it is unclaimed. */
 export const readOwner = async (root: string, cluster: string): Promise<string | null> => {
   const uid = (await unlessMissing(readFile(ownerFile(root, cluster), 'utf8'), '')).trim()
   return UID.exec(uid)?.[1] === cluster ? uid : null
 }
 
 /**
- * Where the backups of a cluster are. The first cluster of a name has the folder `NAME`, as in all releases,
- * and the file `NAME.owner` holds its UID. Later ones have the folder `UID`. So the disk alone says whose a
- * backup is, whichever database has been restored.
+ * Returns a cluster's backup folder. The first cluster with a name uses the folder `NAME`, as in all
+ * releases, with its UID in the file `NAME.owner`; later ones use the folder `UID`. Ownership therefore
+ * follows from the disk alone, whichever database has been restored.
  */
 export const folderOf = async (root: string, cluster: string, uid: string | undefined): Promise<string> => {
   if (uid === undefined) return namedFolder(root, cluster)
@@ -60,7 +60,10 @@ export const folderOf = async (root: string, cluster: string, uid: string | unde
   return isLater ? uidFolder(root, uid) : namedFolder(root, cluster)
 }
 
-/** Makes a cluster the owner of the folder of its name, if that has none and the cluster has no other. */
+/**
+ * Makes a cluster the owner of the folder with its name, unless that has an owner or the cluster already has
+ * a UID folder.
+ */
 export const claimFolder = async (root: string, cluster: string, uid: string): Promise<void> => {
   if ((await readOwner(root, cluster)) !== null || (await isFolder(uidFolder(root, uid)))) return
   const partial = join(root, `.${randomUUID()}`)
@@ -77,7 +80,7 @@ const describe = async (root: string, name: string): Promise<CopyFolder[]> => {
   return [{ path, cluster: name, ...(uid === null ? {} : { uid }) }]
 }
 
-/** All folders of backups. Anything else, such as `lost+found`, is not opened. */
+/** Lists all backup folders. Other entries, such as `lost+found`, aren't opened. */
 export const listFolders = async (root: string): Promise<readonly CopyFolder[]> => {
   const names = await unlessMissing(readdir(root), [])
   return (await Promise.all(names.map((name) => describe(root, name)))).flat()

@@ -5,8 +5,8 @@ import type { Context } from '../context.ts'
 import { hasSecret, readSecret, secretId, SNAPSHOT_KEY } from '../store/secrets.ts'
 
 /**
- * The key of 32 bytes that a host seals one copy by, and no other. It comes from the key-encryption key, as a
- * ticket does: nothing is stored that could be lost or given away.
+ * Derives the 32-byte key with which a host encrypts one specific backup. Like transfer tickets, it is
+ * derived from the key-encryption key, so nothing is stored that could be lost or leaked.
  */
 export const copyKeyOf = (kek: Uint8Array, snapshot: Snapshot): Uint8Array => {
   const info = Buffer.concat([
@@ -17,8 +17,8 @@ export const copyKeyOf = (kek: Uint8Array, snapshot: Snapshot): Uint8Array => {
 }
 
 /**
- * The keys that a copy may be sealed by: its own, and what coordinators up to 0.1.0 gave to every server of
- * the cluster.
+ * Returns the keys that a backup may be encrypted with: its own, and the shared key that coordinators up to
+ * 0.1.0 gave to every server of the cluster.
  */
 export const copyKeys = async (
   { db, keys }: Pick<Context, 'db' | 'keys'>,

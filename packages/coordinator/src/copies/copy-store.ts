@@ -1,51 +1,54 @@
 import type { Snapshot, Time } from '@drover/protocol'
 import type { CopyFile } from '../store/copies.ts'
 
-/** A copy that is still coming has begun; it is whole once it was kept. */
+/** A backup is `begun` while it is being uploaded and `whole` once it has been finalized. */
 export type CopyStage = 'begun' | 'whole'
 
-/** A snapshot and the UID of its cluster. Clusters that had the same name share no copy. */
+/** A snapshot and the UID of its cluster. Clusters that had the same name never share a backup. */
 export type CopyRef = Snapshot & { readonly uid?: string | undefined }
 
-/** The bytes of a copy as they lie there; nothing is opened before they are read. */
+/** A stored backup's size and encrypted bytes. The file isn't opened until `data` is read. */
 export type SealedCopy = { readonly bytes: number; readonly data: AsyncIterable<Uint8Array> }
 
 /**
- * Where copies of snapshots go. They come sealed, and a store reads no more of them than their heads. Each
- * grows from its front, over as many tries as that takes; of one content there is one beginning, of one name
- * one whole copy. Every implementation passes `test/contracts/copies`.
+ * Storage for encrypted snapshot backups; a store only ever parses their headers. Uploads are appended and
+ * can be resumed, with one partial upload per content and one complete backup per name. Every implementation
+ * must pass `test/contracts/copies`.
  */
 export type CopyStore = {
   /**
-   * The whole copies, by their heads: what lies there is what there is, no list is kept beside it. Throws
-   * where any of them can't be read.
+   * Lists the complete backups by reading their headers; there is no separate index. Throws if any of them
+   * can't be read.
    */
   readonly list: () => Promise<readonly CopyFile[]>
-  /** How many bytes have come of a copy, 0 where none have. */
+  /** Returns how many bytes of a backup have been uploaded, or 0. */
   readonly begun: (snapshot: CopyRef) => Promise<number>
-  /** Throws copy.space where so many more bytes do not fit. */
+  /** Throws `copy.space` if this many more bytes don't fit. */
   readonly requireSpace: (bytes: number) => Promise<void>
   /**
-   * Writes a body from a place on, which is not behind what has come, and gives the place where it ends. What
-   * came stays where the body throws; nothing does where the store is full, which throws copy.space.
+   * Writes the body at offset `from`, which must not exceed the uploaded size, and returns the end offset. If
+   * the body throws, the received bytes are kept. If the store is full, the partial upload is deleted and
+   * `copy.space` is thrown.
    */
   readonly append: (snapshot: CopyRef, from: number, body: AsyncIterable<Uint8Array>) => Promise<number>
-  /** Throws where there is none. */
+  /** Throws if the backup doesn't exist. */
   readonly read: (snapshot: CopyRef, stage: CopyStage) => Promise<SealedCopy>
-  /** Makes what has come the whole copy, for good, in the place of an earlier one of its name. */
+  /**
+   * Durably turns the partial upload into the complete backup, replacing any earlier one with the same name.
+   */
   readonly keep: (snapshot: CopyRef) => Promise<void>
-  /** Removes a copy; nothing happens where there is none. */
+  /** Removes a backup. Does nothing if it doesn't exist. */
   readonly remove: (snapshot: CopyRef, stage: CopyStage) => Promise<void>
-  /** Removes beginnings that nothing has come to for a week; how many. */
+  /** Removes partial uploads that haven't grown for a week, and returns how many. */
   readonly clear: (now: Time) => Promise<number>
   /**
-   * Gives copies that were stored by the name of their cluster to the UIDs that they carry. `owner` gets all
-   * that remain. It can be interrupted and repeated.
+   * Assigns backups that were stored by cluster name to the given UIDs. `owner` gets all the rest. It can be
+   * interrupted and repeated.
    */
   readonly assign: (
     owner: { readonly cluster: string; readonly uid: string },
     copies: readonly (Snapshot & { readonly uid: string })[],
   ) => Promise<void>
-  /** Where a person finds the copies of a cluster. */
+  /** Describes where a cluster's backups are stored, for messages to the operator. */
   readonly placeOf: (cluster: string, uid?: string) => string
 }

@@ -5,7 +5,7 @@ import { copyKey } from '../store/copies.ts'
 import { readSetting } from '../store/settings.ts'
 import { dropCopy } from './drop-copy.ts'
 
-/** The name of the task that runs {@link deleteQueuedCopies}. */
+/** The name of the task that runs {@link deleteQueuedBackups}. */
 export const DELETE_TASK = 'delete-backups'
 const QUEUE = 'copies-to-delete'
 
@@ -15,7 +15,10 @@ type Queued = { readonly key: string; readonly sha256: string }
 const readQueue = async ({ db }: Context): Promise<readonly Queued[]> =>
   (await readSetting<readonly Queued[]>(db, QUEUE)) ?? []
 
-/** The change that queues the copies of deleted snapshots for removal. Once committed, it survives a crash. */
+/**
+ * Returns the change that queues the backups of deleted snapshots for removal. Once committed, it survives a
+ * crash.
+ */
 export const queueCopyDeletions = async (
   context: Context,
   cluster: string,
@@ -30,7 +33,7 @@ export const queueCopyDeletions = async (
   return { settings: [{ key: QUEUE, value: [...(await readQueue(context)), ...added] }] }
 }
 
-/** Removes the queued copies. An entry leaves the queue only after its file is gone. */
+/** Removes the queued backups. An entry leaves the queue only after its file is gone. */
 export const deleteQueuedCopies = async (context: Context): Promise<void> => {
   for (const { key, sha256 } of await readQueue(context)) {
     const copy = context.world.copies.get(key)

@@ -5,13 +5,13 @@ import type { KnownCopy } from '../core/copies/choose-copies.ts'
 import { currentCopy } from '../world/backups.ts'
 import { patchWorld } from '../world/patch-world.ts'
 
-/** `mayDrop` is asked under the global lock, just before the copy is withdrawn; it may throw. */
+/** `mayDrop` is checked under the global lock, just before the backup is withdrawn. It may throw. */
 type Drop = { readonly why: string; readonly mayDrop?: () => boolean }
 
 /**
- * Removes a copy; call it outside a turn. The copy leaves the world first, so that nothing chooses it while
- * its file is being removed, and returns if that fails. A crash in between loses nothing, because the files
- * are listed again at the next start.
+ * Removes a backup; call it without holding the global lock. The backup leaves the state first, so that
+ * nothing selects it while its file is being deleted, and is put back if that fails. A crash in between loses
+ * nothing, because the files are listed again at startup.
  */
 export const dropCopy = (context: Context, copy: KnownCopy, { why, mayDrop }: Drop): Promise<void> =>
   context.uploads.withCopyLock(copy.snapshot, async () => {

@@ -3,7 +3,10 @@ import { commitTold } from '../commit.ts'
 import type { Context } from '../context.ts'
 import type { EarlierCopy } from '../store/copies.ts'
 
-/** Deletes a backup of an earlier cluster. The event names no cluster: it isn't the present one's history. */
+/**
+ * Deletes a backup of an earlier cluster with the same name. The event has no cluster, because it isn't part
+ * of the current cluster's history.
+ */
 export const dropEarlierCopy = (context: Context, copy: EarlierCopy, by: string): Promise<void> =>
   context.uploads.withCopyLock(copy.snapshot, async () => {
     const { snapshot, uid } = copy

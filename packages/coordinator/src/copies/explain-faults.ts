@@ -15,8 +15,8 @@ const faultOf = (folder: string, error: unknown): unknown => {
 }
 
 /**
- * Runs work that start-up does on the folder of backups. A storage error, or a mount that doesn't respond,
- * ends it with the path and a next step: backups that can't be read must never look like no backups.
+ * Runs startup work on the backup folder. A storage error or an unresponsive mount throws with the path and a
+ * fix, because unreadable backups must never look like no backups.
  */
 export const explainFaults = async <T>(folder: string, work: () => Promise<T>): Promise<T> => {
   const late = Promise.withResolvers<never>()

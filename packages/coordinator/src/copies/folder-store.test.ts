@@ -13,7 +13,7 @@ import type { CopyStore } from './copy-store.ts'
 import { DEADLINE_MS } from './explain-faults.ts'
 import { copyFile, createFolderStore } from './folder-store.ts'
 
-// What every store does is in test/contracts/copies.
+// Behaviour common to all backup stores is tested in test/contracts/copies.
 const SNAPSHOT = STEPS['snapshot.copy'].example.snapshot
 const held = { folder: '' }
 beforeEach(() => {

@@ -21,7 +21,7 @@ import type { CopyRef, CopyStage, CopyStore } from './copy-store.ts'
 import { explainFaults } from './explain-faults.ts'
 
 const ENDING = '.copy'
-/** How long the beginning of a copy is kept that nothing is added to. */
+/** How long a partial upload is kept after it last grew. */
 const HALVES_STAY = 7 * 86_400_000
 const MIB = 1_048_576
 
@@ -31,15 +31,18 @@ const fileIn = (folder: string, { name, sha256 }: Snapshot, stage: CopyStage): s
 }
 
 /**
- * The file of a copy in the folder of its cluster's name; throws where a name is none, and could lead
- * elsewhere.
+ * Returns a backup's path in the folder named after its cluster. Throws for an invalid name, which could
+ * escape the root.
  */
 export const copyFile = (root: string, snapshot: Snapshot, stage: CopyStage): string =>
   fileIn(namedFolder(root, snapshot.cluster), snapshot, stage)
 
-/** Copies as files, in a folder for each cluster; `freeBytes` is what the disk of a path has left. */
+/**
+ * Creates a store that keeps backups as files, in one folder per cluster. `freeBytes` returns the free disk
+ * space at a path.
+ */
 export const createFolderStore = (root: string, freeBytes: (path: string) => Promise<number>): CopyStore => {
-  /** The folder that each UID was last found to have, for messages. */
+  /** The last known folder of each cluster UID, for use in messages. */
   const places = new Map<string | undefined, string>()
   const pathOf = async (copy: CopyRef, stage: CopyStage): Promise<string> => {
     const folder = await folderOf(root, copy.cluster, copy.uid)
@@ -105,8 +108,8 @@ const clear = async (root: string, now: number): Promise<number> => {
 const exists = async (path: string): Promise<boolean> => (await unlessMissing(stat(path), null)) !== null
 
 /**
- * The owner's files stay where older releases find them. It claims the folder last, when all others have
- * left.
+ * The owner's files stay where older releases look for them. The owner claims the folder last, after all
+ * other files have been moved out.
  */
 const assign = async (root: string, ...[owner, copies]: Parameters<CopyStore['assign']>): Promise<void> => {
   const ownFolder = await folderOf(root, owner.cluster, owner.uid)
@@ -134,14 +137,14 @@ const readCopy = async (
     if (snapshot?.cluster !== cluster || fileIn(folder, snapshot, 'whole') !== path) return null
     return { snapshot, since: Math.floor(found.mtimeMs), ...(uid === undefined ? {} : { uid }) }
   } catch (error) {
-    // The error of a read doesn't name its file.
+    // Read errors don't include the path, so add it.
     throw Object.assign(error as Error, { path })
   } finally {
     await file.close()
   }
 }
 
-/** Opens the file when somebody begins to read. */
+/** Opens the file lazily, on the first read. */
 async function* readFrom(path: string): AsyncGenerator<Uint8Array> {
   yield* createReadStream(path, { highWaterMark: MIB }) as AsyncIterable<Uint8Array>
 }
@@ -154,7 +157,7 @@ const append = async (path: string, from: number, body: AsyncIterable<Uint8Array
     return at
   } catch (error) {
     if (isFull(error)) {
-      // The database needs the space more; the next try begins anew.
+      // Free the space, because the database needs it more. The next attempt starts from the beginning.
       await rm(path, { force: true })
       throw new DroverError('copy.space', "the coordinator's disk is full", { cause: error })
     }

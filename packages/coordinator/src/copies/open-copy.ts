@@ -7,8 +7,8 @@ const damaged = (said: string): DroverError =>
   new DroverError('copy.damaged', `the copy can't be opened: ${said}`)
 
 /**
- * The plain frames of a copy, in order, by the first of the keys that opens it; throws copy.damaged at the
- * first that is not what was sealed.
+ * Yields a backup's decrypted frames in order, using the first key that works. Throws `copy.damaged` at the
+ * first frame that fails authentication.
  */
 export async function* openFrames(
   { bytes, data }: SealedCopy,
@@ -24,7 +24,7 @@ export async function* openFrames(
     if (bytes !== layout.total)
       throw damaged(`it has ${String(bytes)} bytes instead of ${String(layout.total)}`)
     const sealed = new Uint8Array(COPY_FRAME + COPY_TAG)
-    // What came with the head is the beginning of the first frame.
+    // The bytes read past the header belong to the first frame.
     let had = start.length - layout.head
     sealed.set(start.subarray(layout.head))
     for (let index = 0; index < layout.frames; index += 1) {
@@ -40,7 +40,7 @@ export async function* openFrames(
   }
 }
 
-/** Opens a frame; the opener that did stays the only one. */
+/** Decrypts a frame, and discards the other openers once one has worked. */
 const openedBy = (openers: CopyOpener[], index: number, sealed: Uint8Array): Uint8Array | null => {
   for (const opener of openers) {
     const plain = opener.open(index, sealed)
@@ -51,7 +51,10 @@ const openedBy = (openers: CopyOpener[], index: number, sealed: Uint8Array): Uin
   return null
 }
 
-/** Fills one array after the other from chunks of any length; throws copy.damaged where they end before. */
+/**
+ * Returns a function that fills successive buffers from chunks of any length. It throws `copy.damaged` if the
+ * chunks end early.
+ */
 const filling = (chunks: AsyncIterator<Uint8Array>): ((into: Uint8Array) => Promise<Uint8Array>) => {
   let rest: Uint8Array = new Uint8Array()
   return async (into) => {
@@ -70,7 +73,10 @@ const filling = (chunks: AsyncIterator<Uint8Array>): ((into: Uint8Array) => Prom
   }
 }
 
-/** Opens a copy to its end and holds it against the snapshot that it should be of; throws copy.damaged. */
+/**
+ * Decrypts a whole backup and compares its hash with the snapshot's. Throws `copy.damaged` if it doesn't
+ * match.
+ */
 export const proveCopy = async (
   copy: SealedCopy,
   keys: readonly Uint8Array[],

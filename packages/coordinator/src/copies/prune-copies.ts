@@ -10,10 +10,10 @@ import { copiesOf } from '../world/backups.ts'
 import { openRequests } from '../world/world.ts'
 import { dropCopy } from './drop-copy.ts'
 
-/** The name of the task that runs {@link pruneCopies}. */
+/** The name of the task that runs {@link pruneBackups}. */
 export const PRUNE_TASK = 'prune-backups'
 
-/** A cluster's copies, and how many of them its spec keeps. */
+/** Returns a cluster's backups and how many of them its spec retains. */
 export const retentionOf = ({ world, now }: Context, cluster: ClusterRow): Retention => ({
   now: now(),
   keep: cluster.spec.snapshots === false ? KEPT_WITHOUT_SCHEDULE : cluster.spec.snapshots.keep,
@@ -21,8 +21,8 @@ export const retentionOf = ({ world, now }: Context, cluster: ClusterRow): Reten
 })
 
 /**
- * The copies that newer ones have replaced, except those that a planned restore needs. A copy that hasn't
- * been checked since the start may be damaged, so it replaces none.
+ * Returns the backups that newer ones have superseded, except those that a planned restore needs. A backup
+ * that hasn't been verified since startup may be damaged, so it supersedes none.
  */
 export const prunableCopies = (context: Context, cluster: ClusterRow): readonly KnownCopy[] => {
   const needed = openRequests(context.world, cluster.name).flatMap((request) =>
@@ -33,7 +33,7 @@ export const prunableCopies = (context: Context, cluster: ClusterRow): readonly 
   return spareCopies({ ...retention, copies }).filter(({ snapshot }) => !needed.includes(snapshot.name))
 }
 
-/** Removes the prunable copies of a cluster. Each is judged again under the lock, by the spec of that moment. */
+/** Removes a cluster's prunable backups. Each is checked again under the lock, against the current spec. */
 export const pruneCopies = async (context: Context, cluster: ClusterRow): Promise<void> => {
   const isPrunable = (copy: KnownCopy): boolean => {
     const row = context.world.clusters.get(cluster.name)

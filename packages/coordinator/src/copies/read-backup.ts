@@ -7,8 +7,8 @@ import { copyKeys } from './copy-keys.ts'
 import { openFrames } from './open-copy.ts'
 
 /**
- * The decrypted frames of a stored copy. Damage that shows on the way is recorded, and thrown as
- * copy.damaged.
+ * Yields the decrypted frames of a stored backup. Damage found while reading is recorded and thrown as
+ * `copy.damaged`.
  */
 export async function* readBackup(context: Context, copy: KnownCopy & CopyFile): AsyncGenerator<Uint8Array> {
   const { snapshot, uid } = copy

@@ -12,25 +12,27 @@ import type { Context } from '../context.ts'
 import { backupOf } from '../world/backups.ts'
 import { takeCopy } from './take-copy.ts'
 
-/** The size of a snapshot's encrypted copy, in bytes. */
+/** Returns the size of a snapshot's encrypted backup, in bytes. */
 export const totalOf = (snapshot: Snapshot): number =>
   copyLayout(copyHead(snapshot).length, snapshot.bytes).total
 
-/** Whether the whole copy of this very snapshot is here, and not known to be damaged. */
+/** Whether a complete backup of exactly this snapshot is stored and not known to be damaged. */
 export const isWhole = ({ world }: Context, snapshot: Snapshot): boolean => backupOf(world, snapshot) !== null
 
-/** How much of a copy is here; throws copy.space where what is missing does not fit. */
+/** Returns how much of a backup has been uploaded. Throws `copy.space` if the rest doesn't fit. */
 export const standingOf = async (context: Context, snapshot: Snapshot): Promise<CopyStanding> => {
   const total = totalOf(snapshot)
   if (isWhole(context, snapshot)) return { bytes: total, total, whole: true }
-  // Of one that is all there, but was not opened yet when the coordinator ended, the last byte is asked for
-  // again.
+  // If all bytes arrived but the coordinator stopped before verifying them, request the last byte again.
   const bytes = Math.min(total - 1, await context.copies.begun(snapshot))
   await context.copies.requireSpace(total - bytes)
   return { bytes, total, whole: false }
 }
 
-/** From where the body goes on; it must be where the copy ends, and go to its end. */
+/**
+ * Returns the offset at which the request body starts. The body must leave no gap and must run to the end of
+ * the backup.
+ */
 const placeOf = ({ bytes, total, whole }: CopyStanding, headers: IncomingHttpHeaders): number => {
   if (whole) throw new DroverError('copy.ticket', 'the ticket has been used: the copy is complete')
   const range = readCopyRange(headers['content-range'] ?? '')
@@ -44,7 +46,7 @@ const placeOf = ({ bytes, total, whole }: CopyStanding, headers: IncomingHttpHea
   return range.from
 }
 
-/** What a host sends, and which: all that is missing; `onWhole` is called when the last byte has come. */
+/** A host's upload of the missing bytes of a backup. `onWhole` is called when the last byte has arrived. */
 export type Sending = {
   readonly from: HostId
   readonly headers: IncomingHttpHeaders
@@ -52,7 +54,7 @@ export type Sending = {
   readonly onWhole: () => void
 }
 
-/** Goes on with a copy to its end, and takes it in. */
+/** Appends the rest of an upload, then verifies and stores the backup. */
 export const receiveCopy = async (
   context: Context,
   snapshot: Snapshot,
@@ -69,7 +71,7 @@ export const receiveCopy = async (
   return { bytes, total, whole: true }
 }
 
-/** A connection that ends early is told as what it is, and a body is never longer than what is missing. */
+/** Passes the body through, throwing if the connection ends early or the body exceeds the missing bytes. */
 async function* checked(body: AsyncIterable<Uint8Array>, missing: number): AsyncGenerator<Uint8Array> {
   let left = missing
   for await (const chunk of cutTold(body)) {

@@ -30,7 +30,7 @@ const put = async (snapshot: Snapshot, key: Uint8Array): Promise<void> => {
   await copies.keep(snapshot)
   await context.turn(() => commit(context, { copies: [{ snapshot, since: 1, from: null, word: 'alone' }] }))
 }
-/** The plain bytes of a copy; throws where none of the keys opens it. */
+/** Decrypts a backup. Throws if none of the keys works. */
 const open = async (snapshot: Snapshot, keys: readonly Uint8Array[]): Promise<Buffer> => {
   const parts: Uint8Array[] = []
   const copy = await held.coordinator.context.copies.read(snapshot, 'whole')

@@ -10,10 +10,10 @@ import { isWhole } from './receive.ts'
 
 const DONE = 'copies-have-own-keys'
 const AFTER = 'copies-reencrypt-after'
-/** How long after an upgrade the release that made these copies remains a way back. */
+/** How long after an upgrade it must stay possible to roll back to the release that made these backups. */
 export const ROLLBACK_MS = 30 * 86_400_000
 
-/** The first call starts that period, and so does one after the clock was set back. */
+/** The first call starts the rollback period, and so does a call after the clock was set back. */
 const mayRollBack = async (context: Context): Promise<boolean> => {
   const [after, now] = [await readSetting<number>(context.db, AFTER), context.wallTime()]
   if (after !== null && after <= now + ROLLBACK_MS) return now < after
@@ -21,7 +21,7 @@ const mayRollBack = async (context: Context): Promise<boolean> => {
   return true
 }
 
-/** The copies of names whose clusters once shared a key. */
+/** Returns the backups of clusters that once had a shared backup key. */
 const candidatesOf = async ({ db, world }: Context): Promise<readonly CopyFile[]> => {
   const secrets = new Set(await readSecretIds(db))
   return [...world.copies.values(), ...world.earlierCopies.values()].filter(({ snapshot }) =>
@@ -30,9 +30,9 @@ const candidatesOf = async ({ db, world }: Context): Promise<readonly CopyFile[]
 }
 
 /**
- * Gives each copy a key of its own that has the key that a whole cluster shared, and returns how many it did.
- * The release that made them can't open them afterwards, so this waits for {@link ROLLBACK_MS}. A copy stays
- * in place until its replacement has been verified; one that fails holds up no other, and is tried again.
+ * Re-encrypts backups that use a cluster-wide key with their own keys, and returns how many. The older
+ * release can't read them afterwards, so this waits for {@link ROLLBACK_PERIOD_MS}. A backup stays in place
+ * until its replacement is verified; a failure doesn't stop the others and is retried.
  */
 export const renewSeals = async (context: Context, signal: AbortSignal): Promise<number> => {
   if ((await readSetting<boolean>(context.db, DONE)) === true) return 0
@@ -95,7 +95,7 @@ const renew = async (context: Context, copy: CopyFile, signal: AbortSignal): Pro
   try {
     await copies.append(file, 0, sealed())
     await proveCopy(await copies.read(file, 'begun'), [key], snapshot)
-    // Somebody may have deleted it meanwhile: then it does not come back.
+    // If the backup was deleted meanwhile, don't bring it back.
     await context.uploads.withCopyLock(snapshot, () =>
       isStillThere(context, copy) ? copies.keep(file) : copies.remove(file, 'begun'),
     )

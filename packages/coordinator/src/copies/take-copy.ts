@@ -6,8 +6,8 @@ import { proveCopy } from './open-copy.ts'
 import { wordOf } from './word-of.ts'
 
 /**
- * Stores an upload of which all bytes have arrived, after opening it from end to end. A damaged upload is
- * removed. After any other error it stays, so that the next attempt doesn't send it all again.
+ * Verifies a fully received upload and stores it as a backup. A damaged upload is removed. After any other
+ * error it stays, so that the next attempt doesn't send it all again.
  */
 export const takeCopy = async (context: Context, snapshot: Snapshot, from: HostId): Promise<void> => {
   const { copies } = context
@@ -22,7 +22,7 @@ export const takeCopy = async (context: Context, snapshot: Snapshot, from: HostI
     await context.turn(async () => {
       const now = context.now()
       const { cluster, name, bytes } = snapshot
-      // The file is the record, so it counts even where the disk has no room for its row.
+      // The file is the source of truth, so the backup counts even if the disk has no room for its row.
       await commitTold(context, {
         copies: [{ snapshot, since: now, from, word: await wordOf(context, snapshot), checkedAt: now }],
         events: [{ at: now, cluster, said: say('snapshot.copied', { cluster, name, bytes }) }],

@@ -10,19 +10,18 @@ const macOf = (kek: Uint8Array, order: string): Uint8Array => {
 }
 
 /**
- * The ticket of an order: its id and a MAC that only this coordinator can make, so that nothing has to be
- * stored.
+ * Creates the ticket that authorizes an order's backup transfer. It is the order id plus a MAC that only this
+ * coordinator can compute, so nothing has to be stored.
  */
 export const ticketOf = (kek: Uint8Array, order: string): string => `${order}.${toText(macOf(kek, order))}`
 
 const SCHEME = /^Ticket (ord-[a-z2-7]{16})\.([A-Za-z0-9_-]{43})$/
 
-/** The orders that carry a ticket: what it lets their host do with a copy. */
+/** The order kinds that carry a ticket: uploading a backup and downloading one. */
 export type TicketKind = 'snapshot.copy' | 'snapshot.fetch'
 
 /**
- * The snapshot that an order to copy or fetch one names, as its signed bytes have it; null for any other
- * order.
+ * Returns the snapshot named in the signed bytes of an upload or download order, or null for any other order.
  */
 const snapshotOf = ({ kind, bytes }: OrderRow): Snapshot | null => {
   if (kind !== 'snapshot.copy' && kind !== 'snapshot.fetch') return null
@@ -32,10 +31,12 @@ const snapshotOf = ({ kind, bytes }: OrderRow): Snapshot | null => {
   return parsed.success ? parsed.data.snapshot : null
 }
 
-/** What a ticket is good for: one copy, by one order of a host. */
+/** A verified ticket, which authorizes the transfer of one backup for one order. */
 export type Ticket = { readonly order: OrderRow; readonly snapshot: Snapshot }
 
-/** The ticket in an Authorization header; throws copy.ticket where it is none of an order that is under way. */
+/**
+ * Verifies the ticket in an Authorization header. Throws `copy.ticket` unless it belongs to an open order.
+ */
 export const readTicket = (
   { world, keys }: Pick<Context, 'world' | 'keys'>,
   header: string | undefined,
@@ -47,7 +48,7 @@ export const readTicket = (
   return { order, snapshot }
 }
 
-/** The id of the order that a header has the right MAC of. */
+/** Returns the order id from the header if its MAC is valid, and throws otherwise. */
 const provenOrder = (kek: Uint8Array, header: string): string => {
   const [, id = '', text = ''] = SCHEME.exec(header) ?? []
   const mac = fromText(text)

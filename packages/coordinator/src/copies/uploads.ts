@@ -2,20 +2,20 @@ import type { Readable } from 'node:stream'
 import type { Snapshot } from '@drover/protocol'
 import { copyKey } from '../store/copies.ts'
 
-/** The copies that hosts are bringing now. */
+/** Coordinates the backup uploads in progress. */
 export type Uploads = {
-  /** Runs what takes in the body, alone for its snapshot. */
+  /** Runs the code that consumes an upload's body, as the only upload of that snapshot. */
   readonly alone: <T>(snapshot: Snapshot, body: Readable, run: () => Promise<T>) => Promise<T>
   /**
-   * Runs a change of a stored copy's file and of its entry in the world, one at a time for each name. Take
-   * this lock first and the turn inside it, never the other way round.
+   * Serializes changes to a backup's file and its entry in the state, per backup name. Take this lock before
+   * the global lock, never the other way round.
    */
   readonly withCopyLock: <T>(snapshot: Snapshot, run: () => Promise<T>) => Promise<T>
 }
 
 /**
- * Of two uploads of one snapshot the later one goes on: the earlier may hang on a connection that is long
- * dead.
+ * When a snapshot is uploaded twice, the later upload aborts the earlier one, which may be stuck on a dead
+ * connection.
  */
 export const createUploads = (): Uploads => {
   const running = new Map<string, { readonly body: Readable; readonly over: Promise<unknown> }>()

@@ -7,7 +7,10 @@ import { serversThatTold } from '../world/told-snapshots.ts'
 
 const MANUAL = 'manual-'
 
-/** Of these names of snapshots of a cluster those that persons asked for; a host can call them what it likes. */
+/**
+ * Returns the snapshot names that match a stored operator request. The `manual-` prefix proves nothing,
+ * because a host can choose any name.
+ */
 export const askedAmong = async (
   { db }: Pick<Context, 'db'>,
   cluster: string,
@@ -21,7 +24,10 @@ export const askedAmong = async (
   return new Set(known.map(snapshotOfRequest))
 }
 
-/** Who says that there was such a snapshot of a cluster. */
+/**
+ * Returns the evidence that a snapshot is real: an operator requested it (`asked`), several servers reported
+ * it (`shared`), or only one did (`alone`).
+ */
 export const wordOf = async (
   context: Pick<Context, 'db' | 'world'>,
   snapshot: Pick<Snapshot, 'cluster' | 'name' | 'incarnation' | 'sha256'>,

@@ -4,10 +4,13 @@ import type { Context } from '../context.ts'
 import type { HostRow } from '../store/hosts.ts'
 import { ANSWERS, type Answer, type Question } from './questions.ts'
 
-/** How long, in seconds, a host has for its answer, unless the question says otherwise. */
+/** Default time that a host has to respond to a query. */
 export const ANSWER_LIMIT_S = 10
 
-/** What to ask, and what is made of the parts of the answer: null until the last one has come. */
+/**
+ * The query to send. `take` receives each part of the response, and returns null until the result is
+ * complete.
+ */
 type Asked<Q extends Question, Whole> = {
   readonly t: Q
   readonly body: Omit<ForAgent<Q>, 'id'>
@@ -15,7 +18,10 @@ type Asked<Q extends Question, Whole> = {
   readonly limitS?: number
 }
 
-/** Asks a host something and waits for the whole answer. Throws host.offline or step.timeout where none comes. */
+/**
+ * Sends a query to a host and waits for the complete response. Throws `host.offline` or `step.timeout` if
+ * none arrives.
+ */
 export const askHost = async <Q extends Question, Whole>(
   context: Context,
   host: Pick<HostRow, 'id' | 'name'>,
@@ -46,7 +52,10 @@ export const askHost = async <Q extends Question, Whole>(
   }
 }
 
-/** Takes a part in; parts for another host's question, an unknown one or one of another kind are dropped. */
+/**
+ * Passes a response part to its pending query. It is dropped if the query is unknown, was sent to another
+ * host or expects another message type.
+ */
 export const takeAnswer = <T extends Answer>(
   context: Context,
   host: string,

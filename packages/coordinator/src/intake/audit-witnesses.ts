@@ -5,9 +5,9 @@ import { readAuditHead } from '../store/audit.ts'
 import type { HostRow } from '../store/hosts.ts'
 import { askHost } from './ask-host.ts'
 
-/** The least time between two heads for one host, since each is a write to its disk. */
+/** Minimum time between two audit log heads sent to one host, because each is a write to its disk. */
 const HEAD_INTERVAL_MS = 300_000
-/** So many hosts are asked for what they keep: those that have been there longest. */
+/** How many hosts are queried for their stored heads. The longest-enrolled ones are chosen. */
 const ASKED = 5
 
 const witnessesOf = ({ world, hub }: Context): { readonly host: HostRow; readonly session: HubSession }[] =>
@@ -16,7 +16,9 @@ const witnessesOf = ({ world, hub }: Context): { readonly host: HostRow; readonl
     return session?.hello.takes?.includes('audit.keep') === true ? [{ host, session }] : []
   })
 
-/** Gives a way to tell the newest line of the audit log to each connected host that hasn't been told of it. */
+/**
+ * Returns a function that sends the audit log's latest head to each connected host that doesn't have it yet.
+ */
 export const createHeadTeller = (context: Context): (() => Promise<void>) => {
   const told = new WeakMap<HubSession, AuditHead>()
   return async () => {
@@ -25,12 +27,12 @@ export const createHeadTeller = (context: Context): (() => Promise<void>) => {
       const { seq = 0, at = -Infinity } = told.get(session) ?? {}
       if (head.seq === seq || head.at - at < HEAD_INTERVAL_MS) continue
       told.set(session, head)
-      session.send('audit.keep', head).catch(() => undefined) // its next session is told again
+      session.send('audit.keep', head).catch(() => undefined) // If this fails, the host's next session gets the head again.
     }
   }
 }
 
-/** What it was told before it enrolled is of another coordinator's log. */
+/** Heads from before the host enrolled belong to another coordinator's log, so they are dropped. */
 const headsOf = (context: Context, host: HostRow): Promise<AuditHead[] | null> =>
   askHost(context, host, {
     t: 'audit.read',
@@ -41,7 +43,7 @@ const headsOf = (context: Context, host: HostRow): Promise<AuditHead[] | null> =
     throw error
   })
 
-/** What some hosts remember of the audit log. */
+/** Queries a few hosts for the audit log heads that they have stored. */
 export const askAuditWitnesses = (context: Context): Promise<AuditWitness[]> =>
   Promise.all(
     witnessesOf(context)

@@ -10,7 +10,7 @@ import { foundCluster } from '../api/found.ts'
 import { patchWorld } from '../world/patch-world.ts'
 import { findBlockedJoins } from './check-network.ts'
 
-/** k3s says that it listens, and connections are refused: as behind a firewall that rejects. */
+/** Simulates a rejecting firewall: k3s reports that it listens, but connections are refused. */
 const REJECTING = { hasK3s: async () => true, openTcpPorts: async () => new Set([6_443, 10_250]) }
 const WELL = { hasTunnel: async () => true }
 
@@ -21,7 +21,7 @@ describe('the paths between hosts', () => {
   const check = async () => NetworkCheckSchema.parse(await ask('POST /api/v1/clusters/home/network-check'))
   const cluster = () => foundCluster(world.coordinator.context, 'home')
 
-  /** The cluster's nodes are at addresses of the loopback network, and these hosts probe there. */
+  /** Moves the cluster's nodes to loopback addresses and lets one host per argument probe there. */
   const probing = (...changes: readonly Parameters<typeof letProbe>[2][]) => {
     const places = world.site.hosts.map(({ id }, at) => ({ id, ip: `127.0.72.${String(at + 1)}` }))
     const node = Object.fromEntries(places.map(({ id, ip }) => [id, { ip, iface: 'eth0' }]))

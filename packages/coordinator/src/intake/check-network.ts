@@ -17,10 +17,13 @@ import type { ClusterRow } from '../store/clusters.ts'
 import { membersOf, type NetworkChecked } from '../world/world.ts'
 import { probePaths, type ProbeResult } from './probe-paths.ts'
 
-/** For how many ms hosts begin new paths: a check has to end within a client's 30 s, a plan should be quick. */
+/**
+ * How long hosts may keep starting new probes. A check must finish within the client's 30 s timeout, and a
+ * plan should be quick.
+ */
 const WITHIN_MS = { check: 10_000, plan: 3_000 } as const
 
-/** Servers first; who leaves is nobody's peer. */
+/** Returns the hosts to probe, servers first. Hosts that are leaving the cluster are excluded. */
 const endsOf = ({ world }: Context, { roles, node, leaving = [] }: Settled): readonly End[] =>
   membersOf(world, roles)
     .flatMap(({ id, name }) => {
@@ -58,7 +61,7 @@ const findOfHost = (
     : []
 }
 
-/** Has the hosts of a cluster probe each other, and remembers what they found. */
+/** Has the hosts of a cluster probe each other, and caches the result in the state. */
 export const checkNetwork = async (
   context: Context,
   { name, spec, settled }: ClusterRow,
@@ -86,8 +89,8 @@ export const checkNetwork = async (
 }
 
 /**
- * What is in the way of hosts that a spec would have join. Paths into a firewall that the run is going to
- * open aren't tried: its witnesses do that.
+ * Finds blocked network paths that would keep a spec's new hosts from joining. Paths into a firewall that the
+ * run will open are skipped, because the firewall trial probes them.
  */
 export const findBlockedJoins = async (
   context: Context,

@@ -40,7 +40,7 @@ describe('two machines with one key', () => {
   const seconds = async (count: number): Promise<void> => {
     for (let second = 0; second < count; second += 1) await step(coordinator, site)
   }
-  /** How many orders were given to any machine that calls itself node-2. */
+  /** Counts the orders sent to any machine that identifies as node-2. */
   const given = (): number =>
     (coordinator.hub.sent.get(at().id) ?? []).filter(({ t }) => t === 'order').length
   const findings = async (): Promise<string[]> =>

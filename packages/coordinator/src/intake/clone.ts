@@ -6,22 +6,19 @@ import type { HostRow } from '../store/hosts.ts'
 import { readSetting } from '../store/settings.ts'
 import { isCloned } from '../world/world.ts'
 
-/**
- * The last boots that sessions of one key came from, the newest at the end, and when the newest one first
- * took over.
- */
+/** The recent boot ids seen for one host key, newest last, and when the newest one took over. */
 type Boots = { readonly seen: readonly string[]; readonly at: Time }
 
 const REMEMBERED = 8
-/** An agent tries again within a minute; one that has not for two is not there. */
+/** An agent reconnects within a minute, so one that hasn't for two minutes is gone. */
 const QUIET_MS = 120_000
 
 const keyOf = (host: HostId): string => `boots/${host}`
 
 /**
- * Takes in which boot a session comes from, before anything is sent to it. A boot that comes back after
- * another boot of the same key was seen means that two machines hold the key. What was seen outlives a start
- * of the coordinator.
+ * Records a session's boot id before anything is sent to it. If an earlier boot id returns after a later one,
+ * two machines share the host key and the host is flagged as cloned. The history survives coordinator
+ * restarts.
  */
 export const noteBoot = async (context: Context, host: HostRow, boot: string): Promise<void> => {
   const before = await readSetting<Boots>(context.db, keyOf(host.id))
@@ -42,9 +39,9 @@ export const noteBoot = async (context: Context, host: HostRow, boot: string): P
 }
 
 /**
- * A person says that the machine that is connected now is the host: it gets its orders from here on. Throws
- * `host.offline` where none is connected and `host.clone` where another one took over within the last two
- * minutes. The boots of the copy stay known: where it comes back nothing is sent to it.
+ * Accepts the currently connected machine as the real host, on the operator's confirmation, and resumes its
+ * orders. Throws `host.offline` if none is connected, and `host.clone` if another machine took over in the
+ * last two minutes. The clone's boot ids stay recorded, so it gets no orders if it returns.
  */
 export const endClone = async (context: Context, host: HostRow, by: string): Promise<HostRow> => {
   if (!isCloned(host)) return host

@@ -1,14 +1,14 @@
 import type { NodeSeen, NodesMessage } from '@drover/protocol'
 
 /**
- * What one session has told of the nodes of its cluster. Parts of another reading, or of another number of
- * parts, begin anew.
+ * Reassembles the multi-part list of Kubernetes nodes that one session reports. A part with another reading
+ * number or part count starts over.
  */
 export type NodesGathered = {
   readonly take: (message: NodesMessage) => void
   /**
-   * The nodes of a reading by name, the same object for as long as it holds; null unless all parts of just
-   * this reading came.
+   * Returns a reading's nodes by name, always as the same object, or null unless all parts of that reading
+   * arrived.
    */
   readonly whole: (reading: number) => Readonly<Record<string, NodeSeen>> | null
 }
@@ -19,7 +19,7 @@ type Partial = {
   readonly got: Map<number, readonly NodeSeen[]>
 }
 
-/** Nothing gathered yet. At most one whole reading and one that is still coming are held. */
+/** Creates an empty assembler, which holds at most one complete reading and one partial one. */
 export const gatherNodes = (): NodesGathered => {
   let coming: Partial | null = null
   let held: { readonly reading: number; readonly nodes: Readonly<Record<string, NodeSeen>> } | null = null

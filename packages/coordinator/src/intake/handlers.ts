@@ -21,10 +21,13 @@ import { takeAnswer } from './ask-host.ts'
 import { gatherNodes, type NodesGathered } from './gather-nodes.ts'
 import { takeReport } from './take-report.ts'
 
-/** What each session told of its cluster's nodes; it is gone with the session. */
+/** The node list that each session has reported. An entry is dropped with its session. */
 type Gathered = WeakMap<HubSession, NodesGathered>
 
-/** One handler for each message of an agent; the host is always the session's, never the body's. */
+/**
+ * Creates one handler per agent message. The host's identity always comes from the session, never from the
+ * message body.
+ */
 export const createHandlers = (context: Context): HubHandlers<typeof TO_COORDINATOR> => {
   const gathered: Gathered = new WeakMap()
   return {
@@ -52,7 +55,7 @@ export const createHandlers = (context: Context): HubHandlers<typeof TO_COORDINA
   }
 }
 
-/** Only servers of a cluster are asked how its nodes are: from any other host nothing is held. */
+/** Only a cluster's servers report its nodes, so the message is ignored from any other host. */
 const takeNodes = (
   context: Context,
   gathered: Gathered,
@@ -74,7 +77,7 @@ const nodesOf = (
   return reading === null ? null : (gathered.get(session)?.whole(reading) ?? null)
 }
 
-/** A message that may have waited for its round, and says times of the moment when it was sent. */
+/** A message and how long it was queued. Times in the body refer to the moment it was sent. */
 type Told<T extends ToCoordinator> = { readonly body: FromAgent<T>; readonly arrival: Arrival }
 
 const takeHeartbeat = (context: Context, session: HubSession, { body, arrival }: Told<'heartbeat'>): void => {
@@ -117,17 +120,20 @@ const takeFacts = async (
 }
 
 /**
- * Where nothing is known of a host, or only what it said before it booted or long ago: its next word is news,
- * whatever it says.
+ * Whether a host's facts are missing, from before its last boot, or too old. Its next report then counts as a
+ * change, whatever it contains.
  */
 const isStale = ({ world, now }: Context, host: HostRow): boolean =>
   host.facts === null || !isHeard(world, host) || now() - host.facts.seenAt > STALE_AFTER.host
 
-/** Who tells the same again has said what is there already: much is known of that. */
+/** Reuses the stored object if the report is unchanged, so that results cached for it stay valid. */
 const wordOf = ({ facts }: HostRow, told: StoredFacts['value']): StoredFacts['value'] =>
   facts !== null && isSame(facts.value, told) ? facts.value : told
 
-/** A thousand nodes of one reading are one object: they are not compared each second. */
+/**
+ * The nodes of one reading are a single object, so an identity check avoids comparing a thousand nodes every
+ * second.
+ */
 const isSame = (a: StoredFacts['value'], b: StoredFacts['value']): boolean => {
   const [nodes, others] = [a.cluster?.nodes ?? null, b.cluster?.nodes ?? null]
   const rest = (of: StoredFacts['value']): string =>
@@ -138,7 +144,7 @@ const isSame = (a: StoredFacts['value'], b: StoredFacts['value']): boolean => {
 const hasEndedOrder = (context: Context, host: HostId): boolean =>
   [...context.world.orders.values()].some((order) => order.host === host && order.endedAt !== null)
 
-/** An ended order is only kept until its host has newer facts and its run is over. */
+/** An ended order stays in memory only until its host has reported newer facts and its run is over. */
 const forgetEnded = (context: Context, host: HostRow): void => {
   const { world } = context
   const seenAt = host.facts?.seenAt ?? 0

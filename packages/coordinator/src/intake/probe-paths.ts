@@ -6,7 +6,7 @@ import type { Probed } from '../core/paths/judge-paths.ts'
 import { answersAt, type Listening, readPath, throughout } from '../core/paths/read-path.ts'
 import { askHost } from './ask-host.ts'
 
-/** Between whom, which of the paths between them, and for how many ms new ones are begun. */
+/** The hosts to probe between, a filter for the paths, and how long hosts may keep starting new probes. */
 export type ProbeAsked = {
   readonly spec: ClusterSpec
   readonly ends: readonly End[]
@@ -14,7 +14,7 @@ export type ProbeAsked = {
   readonly withinMs: number
 }
 
-/** What was found, and what answered on each host that took part from beginning to end. */
+/** The probed paths, and what was listening on each host that took part throughout. */
 export type ProbeResult = {
   readonly probed: readonly Probed[]
   readonly listening: ReadonlyMap<HostId, Listening>
@@ -23,10 +23,10 @@ export type ProbeResult = {
 type Probe = ProbeAsked & { readonly key: string }
 type Heard = ProbeResult['listening']
 
-/** In seconds: to say what answers, and to end a path that was begun in time. */
+/** Time for a host to report what is listening, and to finish a probe that started within the window. */
 const LIMITS = { listen: 3, path: 9 } as const
 
-/** A host that is away or late is left out. */
+/** An offline or slow host is left out of the result. */
 const orNone = (error: unknown): readonly never[] => {
   if (error instanceof DroverError) return []
   throw error
@@ -46,7 +46,10 @@ const listen = async (context: Context, { spec, ends, key }: Probe, forMs: numbe
   return new Map((await Promise.all(told)).flat())
 }
 
-/** Has one host probe its peers; what comes of it is read once it is known what answered there to the end. */
+/**
+ * Has one host probe its peers. Returns a function that builds the results once it is known which ports
+ * listened throughout.
+ */
 const probeFrom = async (
   context: Context,
   { spec, key, withinMs, heard }: Probe & { readonly heard: Heard },
@@ -81,7 +84,10 @@ const probeFrom = async (
     })
 }
 
-/** Has hosts answer probes, probe each other, and stop answering. Each must know the messages. */
+/**
+ * Has the hosts start listening, probe each other and stop listening. Every host must support the probe
+ * messages.
+ */
 export const probePaths = async (context: Context, asked: ProbeAsked): Promise<ProbeResult> => {
   const probe = { ...asked, key: randomUUID() }
   const heard = await listen(context, probe, asked.withinMs + (LIMITS.path + 2 * LIMITS.listen) * 1000)

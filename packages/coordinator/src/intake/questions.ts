@@ -1,6 +1,6 @@
 import type { FromAgent } from '@drover/protocol'
 
-/** Each question to a host, and the message that answers it, whole or in parts. */
+/** Maps each host query to the message type of its response, which may arrive in several parts. */
 export const ANSWERS = {
   'logs.read': 'logs.chunk',
   'logs.search': 'logs.found',
@@ -8,17 +8,16 @@ export const ANSWERS = {
   'paths.probe': 'paths.probed',
   'audit.read': 'audit.heads',
 } as const
-/** See {@link ANSWERS}. */
 export type Question = keyof typeof ANSWERS
-/** The message that a question is answered with. */
+/** The message type with which a host responds to a query. */
 export type Answer<Q extends Question = Question> = (typeof ANSWERS)[Q]
 
-/** A question that waits for its host; `take` gets the parts of its answer. */
+/** A query that awaits a host's response. `take` receives each part. */
 type Pending = {
   readonly host: string
   readonly answer: Answer
   readonly take: (part: FromAgent<Answer>) => void
 }
 
-/** Questions that wait for their host, by id. */
+/** The queries that await a host's response, by id. */
 export type Questions = Map<string, Pending>

@@ -3,7 +3,7 @@ import type { Context } from '../context.ts'
 import type { HostRow } from '../store/hosts.ts'
 import { askHost } from './ask-host.ts'
 
-/** Asks a host for the last lines of a unit and waits at most 10 s. */
+/** Queries a host for the last log lines of a systemd unit, with a 10 s timeout. */
 export const readLogs = async (
   context: Context,
   { host, ...body }: { readonly host: HostRow } & Omit<ForAgent<'logs.read'>, 'id'>,

@@ -3,15 +3,15 @@ import type { OrderRow } from '../store/orders.ts'
 import type { RequestRow } from '../store/requests.ts'
 import type { World } from '../world/world.ts'
 
-/** True where a host is connected and said last that its etcd member votes and is well. */
+/** Whether a host is online and last reported a healthy, voting etcd member. */
 const isAble = ({ hosts, live }: World, host: HostId): boolean => {
   const etcd = hosts.get(host)?.facts?.value.facts.etcd ?? null
   return live.get(host)?.online === true && saysItVotes(etcd)
 }
 
 /**
- * The request for a snapshot that a server could not take, with that server written down, where another
- * server of the cluster may take it; null where there is none, or the order is of another sort.
+ * Returns the snapshot request with the failed server recorded, so that another server can try. Returns null
+ * if no server is left or the order isn't a failed snapshot request.
  */
 export const retryElsewhere = (world: World, order: OrderRow): RequestRow | null => {
   const request = order.request === null ? undefined : world.requests.get(order.request)

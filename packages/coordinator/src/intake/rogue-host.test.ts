@@ -8,7 +8,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { readLogs } from './read-logs.ts'
 import { viewOf } from '../world/view.ts'
 
-/** A cluster that is up, and in it or beside it a host that lies. */
+/** Sets up a running cluster and a host, inside or outside it, that sends false reports. */
 const rogueSite = async (who: 'agent' | 'free host') => {
   const coordinator = await startTestCoordinator()
   const site = await enrolSite(coordinator)
@@ -27,7 +27,7 @@ const rogueSite = async (who: 'agent' | 'free host') => {
   return { coordinator, site, rogue, token }
 }
 
-/** All that is known of others, and what they were sent. */
+/** Captures the state of all other hosts, and how many messages they were sent. */
 const pictureOf = ({ context, hub }: TestCoordinator, { host }: Rogue): unknown => {
   const { hosts, facts } = viewOf(context.world, { cluster: 'home', hosts: 'all', now: context.now() })
   const rest = Object.entries(hosts).filter(([id]) => id !== host.id)
@@ -54,7 +54,10 @@ describe.each(['agent', 'free host'] as const)('a lying %s', (who) => {
   })
   afterAll(() => held.at?.coordinator.remove())
 
-  /** What others are before and after a lie, and whom but the liar a plan names that can't be approved. */
+  /**
+   * Returns the other hosts' state before and after a false report, and which of them a plan's fatal findings
+   * name.
+   */
   const after = async (lie: () => Promise<void>) => {
     const { coordinator, site, rogue, token } = at()
     const before = pictureOf(coordinator, rogue)

@@ -14,10 +14,16 @@ import type { HostRow } from '../store/hosts.ts'
 import { membersOf } from '../world/world.ts'
 import { askHost, ANSWER_LIMIT_S } from './ask-host.ts'
 
-/** What all hosts together may send, and one of them, in bytes: it is held until the last one has answered. */
+/**
+ * Size limits for all hosts together and for each host, because the responses are held in memory until the
+ * last one arrives.
+ */
 const [BYTES, BYTES_OF_ONE] = [33_554_432, 1_048_576]
 
-/** The lines of a component from all of these hosts, at once; one that gives none holds up nobody. */
+/**
+ * Fetches a component's log lines from all the hosts in parallel. A host that is offline or times out doesn't
+ * fail the search.
+ */
 export const searchLogs = async (
   context: Context,
   hosts: readonly HostRow[],
@@ -68,7 +74,7 @@ export const membersWith = (
 ): readonly HostRow[] =>
   membersOf(world, roles).filter(({ id }) => roles[id] === 'server' || !ON_SERVERS.includes(component))
 
-/** A question as it came in a request. */
+/** Converts the query parameters of an API request into a log query. */
 export const logsAsked = (
   { now }: Context,
   {

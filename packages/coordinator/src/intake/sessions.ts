@@ -12,9 +12,10 @@ import { noteGone } from '../world/flapping.ts'
 import { clusterOf } from '../world/world.ts'
 import { noteBoot } from './clone.ts'
 
-/** What the coordinator does when hosts come and go. */
+/** Creates the handlers for hosts connecting and disconnecting. */
 export const createSessionEvents = (context: Context): HubEvents => {
-  // A session may be closed from inside a turn: what follows from that is a turn of its own.
+  // A session may be closed while the lock is held, so the handler must leave that async context to acquire
+  // the lock itself.
   const outside = AsyncLocalStorage.snapshot()
   const follow = (work: () => Promise<void>): void => {
     outside(() => context.turn(work)).catch((error: unknown) =>
@@ -39,7 +40,7 @@ const opened = async (context: Context, session: HubSession): Promise<void> => {
   const now = context.now()
   const host = context.world.hosts.get(id)
   const boot = bootOf(session)
-  // It was removed, or let in, between its greeting and this turn: it must come again to be told so.
+  // The host was removed or approved between its handshake and now. It must reconnect to learn that.
   if (host === undefined) return session.close(CLOSE.refused)
   if (host.state === 'active' && session.state === 'pending') return session.close(CLOSE.superseded)
   await noteBoot(context, host, boot)
@@ -50,8 +51,8 @@ const opened = async (context: Context, session: HubSession): Promise<void> => {
     ...context.world.live.get(id),
     boot,
   })
-  // Orders that wait go out before the host counts as connected, so that newer ones never overtake them.
-  // On a full disk, queued ones stay queued, and `endOrders` sends them once there is room.
+  // Send pending orders before the host counts as online, so that newer ones never overtake them. On a full
+  // disk, queued ones stay queued, and `expireOrders` sends them once there is room.
   await resend(context, id).catch((error: unknown) => {
     if (!isDiskFault(error)) throw error
   })

@@ -22,9 +22,8 @@ const KINDS = {
 } as const satisfies Record<Firing['what'], string>
 
 /**
- * Takes in how a firing of a host's own schedule ended: it is kept like an order, although none was sent and
- * nothing here depends on it. It counts for the host that reports it alone, and once; of a host without a
- * cluster it is dropped.
+ * Stores the result of a job that a host ran on its own schedule, as an order row although no order was sent.
+ * It is recorded once and only for the reporting host, and dropped if the host has no cluster.
  */
 export const takeFiring = async (context: Context, host: HostId, report: OrderReport): Promise<void> => {
   const firing = readFiringId(report.order)
@@ -68,7 +67,7 @@ const SAID = {
   tidy: { done: 'schedule.tidied', failed: 'schedule.tidy-failed' },
 } as const
 
-/** What was removed, by name; an end that says nothing of it removed nothing. */
+/** Lists the snapshots and folders that a cleanup job removed. Empty if the result names none. */
 const namesIn = (state: OrderRow['state']): string => {
   const read = STEPS['snapshot.tidy'].result.safeParse(state.kind === 'done' ? state.result : null)
   return read.success ? [...read.data.snapshots, ...read.data.folders].join(', ') : ''

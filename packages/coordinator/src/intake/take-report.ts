@@ -19,9 +19,9 @@ import { retryElsewhere } from './retry-elsewhere.ts'
 import { takeFiring } from './take-firing.ts'
 
 /**
- * Takes in how an order stands. Returns only when it is committed: then the agent is told so and forgets it.
- * The same report may come again, and reports of orders that this coordinator does not know (it was set back)
- * are taken and dropped.
+ * Applies an agent's report on an order. It returns only after a final result is committed, because the agent
+ * forgets the report once it is acknowledged. Duplicates are harmless, and reports on unknown orders (after a
+ * database restore) are acknowledged and dropped.
  */
 export const takeReport = (context: Context, host: HostId, report: OrderReport): Promise<void> =>
   context.turn(async () => {
@@ -37,7 +37,7 @@ export const takeReport = (context: Context, host: HostId, report: OrderReport):
     else patchWorld(context.world, { orders: [{ ...order, state }] })
   })
 
-/** The end of an order, what it means for its run and the answer to its request are one commit. */
+/** Commits an order's result, its effect on the run and the answer to its request in one transaction. */
 const ended = async (context: Context, order: OrderRow): Promise<void> => {
   const said = saidOf(context, order)
   const run = await currentRun(context, order)
@@ -53,13 +53,16 @@ const ended = async (context: Context, order: OrderRow): Promise<void> => {
     requests: [again, answered].filter((request) => request !== null),
     events: [{ at: context.now(), cluster: order.cluster, host, run: order.run, said }],
   })
-  if (order.run !== null) context.world.known.steps.delete(order.run) // the result may be a late one
+  if (order.run !== null) context.world.known.steps.delete(order.run) // The result may arrive after the run has ended.
   await takeTokens(context, order)
   if (isCurrent && isCopyOrder(order)) noteCopyEnd(context.world, order)
   context.wake(order.cluster)
 }
 
-/** A late result may be of a deleted cluster. What is stored by name must not pass to the next one. */
+/**
+ * A late result may belong to a deleted cluster. Data stored by cluster name must not pass to a new cluster
+ * with that name.
+ */
 const isOfPresentCluster = async ({ db, world }: Context, { id, cluster }: OrderRow): Promise<boolean> =>
   world.clusters.has(cluster) && (await readOwner(db, 'orders', id)) !== null
 
@@ -85,8 +88,8 @@ const afterOrder = (
 }
 
 /**
- * A request for the kubeconfig is answered by the sealed result of its order, one for a snapshot by its end;
- * or refused with what the host said.
+ * Closes the order's request: as done, with the sealed result in the case of a kubeconfig, or as refused with
+ * the host's message.
  */
 const answerOf = (context: Context, order: OrderRow): ClosedRequest | null => {
   const request = order.request === null ? undefined : context.world.requests.get(order.request)

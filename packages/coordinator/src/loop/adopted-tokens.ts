@@ -7,17 +7,23 @@ import type { OrderRow } from '../store/orders.ts'
 import { boxSecret, secretId, type SecretRow } from '../store/secrets.ts'
 import { textIn } from './text-in.ts'
 
-/** The key that a host seals a cluster's tokens to, for one order alone; nothing of it is stored. */
+/**
+ * Derives the key pair to which a host seals a cluster's tokens. It is specific to one order and never
+ * stored.
+ */
 const pairOf = (kek: Uint8Array, order: string) =>
   sealPairFrom(new Uint8Array(hkdfSync('sha256', kek, new Uint8Array(), `drover adoption 1 ${order}`, 32)))
 
-/** Its public half, as the order names it. */
+/** Returns the public key that an order tells the host to seal the cluster's tokens to. */
 export const tokensSealTo = (kek: Uint8Array, order: string): string => toText(pairOf(kek, order).publicKey)
 
 const word = z.string().min(1).max(4096)
 const TokensSchema = z.strictObject({ server: word, agent: word })
 
-/** The tokens that a server has sealed into the result of an order; null if there are none that open. */
+/**
+ * Decrypts the tokens that a server sealed into an order's result. Returns null if there are none or they are
+ * unreadable.
+ */
 export const openTokens = async (
   { keys, log }: Pick<Context, 'keys' | 'log'>,
   order: OrderRow,
@@ -34,8 +40,8 @@ export const openTokens = async (
 }
 
 /**
- * The tokens of a cluster that was taken over, as its first server told them in the result of an order; none
- * for any other order.
+ * Returns an adopted cluster's tokens as secret rows, from the result of its `k3s.adopt` order. Empty for any
+ * other order.
  */
 export const adoptedTokens = async (
   { keys, now, log }: Pick<Context, 'keys' | 'now' | 'log'>,

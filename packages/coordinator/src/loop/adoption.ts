@@ -43,7 +43,10 @@ const foundOn = (world: World, id: HostId): FoundHost | string => {
 
 type Arch = 'amd64' | 'arm64'
 
-/** The hash that would be installed for a version, from the cache or from the release's own list. */
+/**
+ * Returns the hash of the k3s binary that would be installed for a version, from the cache or the release's
+ * checksum list.
+ */
 const knownHash = async (context: Context, version: string, arch: Arch): Promise<string | null> => {
   const cached = (await readArtifacts(context.db)).find(
     (one) => one.kind === 'k3s' && one.version === version && one.arch === arch,
@@ -52,8 +55,8 @@ const knownHash = async (context: Context, version: string, arch: Arch): Promise
 }
 
 /**
- * The spec that says what runs on these hosts, by name, as they report it now. Throws k3s.adopt where one of
- * them reports no k3s that could be taken over, or none of them is a server.
+ * Generates a spec that describes the k3s cluster currently running on the named hosts. Throws `k3s.adopt` if
+ * a host reports no adoptable k3s or none of them is a server.
  */
 export const specOfRunning = async (
   context: Context,

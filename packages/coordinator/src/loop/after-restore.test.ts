@@ -42,7 +42,9 @@ const create = async (): Promise<void> => {
   const { db, keys } = world.coordinator.context
   world.site.hosts[0].snapshotToken = tokenPrint(await readSecret(db, 'cluster/home/server-token', keys.kek))
 }
-/** Takes a backup of the database, does more, and restores the backup. */
+/**
+ * Takes a database backup, runs `later`, then restores the backup, so that the database lacks those changes.
+ */
 const forget = async (later: () => Promise<void>): Promise<void> => {
   const file = await copyDatabase(world)
   await later()

@@ -4,7 +4,7 @@ import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { beforeEach, describe, expect, it } from 'vitest'
 import { askRotation } from './rotate.ts'
 
-/** These two change the spec without a step on any host. */
+/** Changing `repair.after` changes the spec without needing a step on any host. */
 const withRepair = (after: string) => `${SMALL}repair: { after: ${after} }\n`
 
 const world = useSite()

@@ -32,8 +32,8 @@ type Approval = {
 }
 
 /**
- * Turns a forecast into a run: checks that it is still what would be done, then commits spec, settled choices
- * and run at once.
+ * Approves a plan and starts its run. Checks that the plan is still current, then commits the spec, the
+ * resolved config and the run together.
  */
 export const approve = (context: Context, about: Approval): Promise<RunRow> =>
   context.turn(async () => {
@@ -55,7 +55,7 @@ export const approve = (context: Context, about: Approval): Promise<RunRow> =>
     return run
   })
 
-/** Throws a plan away, with what was asked for by it. */
+/** Discards a plan and withdraws the requests that it was made for. */
 export const discard = (context: Context, row: ForecastRow, by: string): Promise<void> =>
   context.turn(async () => {
     await refuseDecided(context, row.id)
@@ -64,14 +64,14 @@ export const discard = (context: Context, row: ForecastRow, by: string): Promise
     const isApproved = context.world.runs.get(row.cluster)?.endedAt === null
     await commit(context, {
       discards: [{ id: row.id, by }],
-      // an open run may be serving the same request
+      // An open run may be serving the same request.
       requests: isApproved ? [] : asked.map((request) => withdrawn(request, `${by} has discarded its plan`)),
     })
   })
 
 type Approved = { readonly row: ForecastRow; readonly content: Forecast; readonly by: string }
 
-/** All that an approval changes; `replaced` is the run that was open until now. */
+/** Everything that an approval changes. `replaced` is the previously open run, if any. */
 type Approving = { readonly run: RunRow; readonly replaced: RunRow | null; readonly changes: Changes }
 
 const approvedCluster = ({ world, now }: Context, content: Forecast): ClusterRow => {
@@ -84,7 +84,7 @@ const approvedCluster = ({ world, now }: Context, content: Forecast): ClusterRow
   return { ...before, revision, generation: before.generation + 1, spec, settled }
 }
 
-/** Requests that need an approval and that this one does not carry out. */
+/** Withdraws the open requests that need approval and aren't part of this plan. */
 const notCarriedOut = ({ world }: Context, content: Forecast): readonly RequestRow[] =>
   openRequests(world, content.cluster)
     .filter((request) => needsApproval(request) && !content.requests.includes(request.id))
@@ -125,8 +125,8 @@ const changesOf = async (context: Context, about: Approved): Promise<Approving> 
 }
 
 /**
- * An approval is good once. It is looked up here, in turn: the row that the caller holds may be older than
- * another approval.
+ * A plan can be approved or discarded only once. This is read from the database under the lock, because the
+ * caller's row may predate another approval.
  */
 const refuseDecided = async ({ db }: Context, id: string): Promise<void> => {
   const run = await readRunOfForecast(db, id)
@@ -146,7 +146,10 @@ const refuseFatal = (content: Forecast): void => {
     )
 }
 
-/** The compare of a compare-and-swap: the commit that follows in the same turn raises the generation. */
+/**
+ * The compare step of a compare-and-swap. The commit that follows under the same lock increments the
+ * generation.
+ */
 const refuseOutOfDate = ({ world }: Context, row: ForecastRow): void => {
   if (!isOutOfDate(world, row)) return
   const run = world.runs.get(row.cluster)
@@ -172,7 +175,9 @@ const refuseTaken = (context: Context, content: Forecast): void => {
   }
 }
 
-/** Plans again with the forecast's own choices: other actions than those shown need another approval. */
+/**
+ * Plans again with the plan's own resolved config, and throws if the actions differ from those the user saw.
+ */
 const refuseStale = (context: Context, content: Forecast): void => {
   const requests = openRequests(context.world, content.cluster).filter((request) =>
     content.requests.includes(request.id),
@@ -185,7 +190,7 @@ const refuseStale = (context: Context, content: Forecast): void => {
   })
   if (requests.length < content.requests.length)
     throw new DroverError('forecast.stale', 'the request behind this plan is no longer open')
-  // one that was lost and has come back has no role, and is cleaned by this plan too
+  // A lost host that has come back has no role, but this plan also cleans it up.
   const meant = [...hostsOf(content), ...(Object.keys(content.settled.lost ?? {}) as HostId[])]
   const members: Record<string, unknown> = {}
   for (const id of meant) if (input.view.hosts[id] !== undefined) members[id] = input.view.hosts[id]

@@ -5,14 +5,17 @@ import { followRedirects } from '@drover/protocol/node'
 const LARGEST = 65_536
 const HEADERS = { 'accept-encoding': 'identity', 'user-agent': 'drover-coordinator' }
 
-/** How long to wait (ms), through which proxies, and which address is the answer itself. */
+/**
+ * The timeout, the proxies, and an optional test for a redirect target that is itself the result and needn't
+ * be fetched.
+ */
 type Asked = {
   readonly limitMs: number
   readonly proxies: Proxies
   readonly endsAt?: (url: URL) => boolean
 }
 
-/** The answer to a short question, after redirects; all of it has to come within the limit. */
+/** Sends a GET request and follows redirects. The complete response must arrive within the timeout. */
 export const askBriefly = (from: URL, { limitMs, ...asked }: Asked): Promise<IncomingMessage> =>
   followRedirects(from, {
     ...asked,
@@ -21,7 +24,7 @@ export const askBriefly = (from: URL, { limitMs, ...asked }: Asked): Promise<Inc
     signal: AbortSignal.timeout(limitMs),
   })
 
-/** The text of an answer, as much as any of them needs. */
+/** Reads a response body as text, truncated to 64 KiB. */
 export const textOf = async (answer: IncomingMessage): Promise<string> => {
   let text = ''
   for await (const chunk of answer as AsyncIterable<Buffer>) {
@@ -31,7 +34,7 @@ export const textOf = async (answer: IncomingMessage): Promise<string> => {
   return text.slice(0, LARGEST)
 }
 
-/** Why there was no answer. */
+/** Describes why a request got no response. */
 export const reasonOf = (error: unknown, limitMs: number): string => {
   if (error instanceof Error && ['TimeoutError', 'AbortError'].includes(error.name))
     return `no answer within ${String(limitMs / 1000)} s`

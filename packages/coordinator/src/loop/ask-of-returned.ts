@@ -2,9 +2,9 @@ import type { HostId, Settled } from '@drover/protocol'
 import type { World } from '../world/world.ts'
 
 /**
- * What is settled of a cluster, for a plan that a person reads before approving it: that plan also cleans the
- * hosts that came back after a policy had them replaced, and says what goes with them. Undefined: no
- * cluster.
+ * Returns a cluster's resolved config for a plan that the operator will review, or undefined if there is no
+ * such cluster. Automatically replaced hosts that are back online lose their `unasked` flag, so that the plan
+ * cleans them up and shows what is lost with them.
  */
 export const askOfReturned = ({ clusters, live }: World, name: string): Settled | undefined => {
   const settled = clusters.get(name)?.settled

@@ -12,9 +12,9 @@ import { takeTestimony } from './take-testimony.ts'
 import { weighTrial } from './weigh-trial.ts'
 
 /**
- * Has witnesses dial in wherever new rules are on trial: at most three at a time, so chosen that each port is
- * dialled by somebody; one that does not answer is replaced by another. Trials that are over are forgotten,
- * unless there is a doubt.
+ * Has probers connect to each host whose new firewall rules are on trial. Up to three probe at a time, chosen
+ * to cover every required port, and one that doesn't respond is replaced. A finished trial is dropped unless
+ * its result is in doubt.
  */
 export const askWitnesses = async (context: Context, input: PlanInput): Promise<void> => {
   if (input.spec.firewall === undefined) return
@@ -25,7 +25,7 @@ const followTrial = async (context: Context, input: PlanInput, member: Member): 
   const { trials } = context.world
   const wanted = wantedOf(input, member)
   const before = trials.get(member.id)
-  if (isUnread(member)) return // what was said so far still counts when it can be read again
+  if (isUnread(member)) return // Keep the results so far: they still count once the firewall can be read again.
   if (wanted === null || !isOnTrial(input, member)) {
     if (before?.doubt === null) trials.delete(member.id)
     return
@@ -55,7 +55,7 @@ type OnTrial = {
   readonly trial: Trial
 }
 
-/** A witness with the ports that the rules let it reach, and the address of its own that they let it in by. */
+/** A prober, the ports that the rules allow it to reach, and the source address that they allow. */
 type Way = { readonly witness: Witness; readonly from: string | null; readonly ports: readonly number[] }
 
 const askMore = (context: Context, of: OnTrial): Trial => {
@@ -73,7 +73,10 @@ const askMore = (context: Context, of: OnTrial): Trial => {
   return { ...trial, asked }
 }
 
-/** Who is asked next: first for ports that nobody was asked for yet, then until there are three. */
+/**
+ * Chooses the next probers: first to cover the required ports that aren't covered yet, then until there are
+ * three.
+ */
 const nextWays = (context: Context, of: OnTrial, asked: ReadonlyMap<Witness, Asked>): readonly Way[] => {
   const active = [...asked.values()].filter(
     (entry) => entry.reached !== null || isPending(entry, context.now()),
@@ -102,7 +105,10 @@ const isThere = (context: Context, witness: Witness): boolean => {
   return context.hub().session(witness)?.state === 'active' && host?.state === 'active' && !isCloned(host)
 }
 
-/** A member dials from its node address; whoever else does from the address that the admins' networks hold. */
+/**
+ * Returns a prober's candidate source addresses. A member probes from its node address, and any other prober
+ * from an address in the admin networks.
+ */
 const addressesOf = (context: Context, { input }: OnTrial, witness: Witness): readonly string[] => {
   if (witness === 'coordinator') return context.place.addresses
   if (witness === 'operator')
@@ -124,7 +130,7 @@ const wayOf = (context: Context, of: OnTrial, witness: Witness): Way => {
   return ways.toSorted((a, b) => b.ports.length - a.ports.length)[0] ?? { witness, from: null, ports: [] }
 }
 
-/** Where the nodes have a network of their own, the address by which others come. */
+/** Returns the host's externally reachable address, for nodes that have a private network of their own. */
 const outsideAddress = ({ input: { settled }, member }: OnTrial): string | undefined => {
   const { outside = [] } = settled.firewall?.hosts[member.id] ?? {}
   const own = member.measured?.value.addresses.find(
@@ -133,7 +139,9 @@ const outsideAddress = ({ input: { settled }, member }: OnTrial): string | undef
   return (settled.external?.[member.id] ?? own)?.ip
 }
 
-/** Whoever is no member may have no way into the nodes' network: the second try comes from outside. */
+/**
+ * A non-member may have no route into the node network, so its second attempt targets the external address.
+ */
 const addressFor = (of: OnTrial, witness: Witness, again: boolean): string => {
   const { node } = of.input.settled
   const outside = again && !Object.hasOwn(node, witness) ? outsideAddress(of) : undefined
@@ -157,7 +165,7 @@ const ask = (context: Context, of: OnTrial, about: { readonly way: Way; readonly
   return { id, at: context.now(), ip, ports, again: about.again, reached: null }
 }
 
-/** The coordinator is a witness too; it dials while other work goes on. */
+/** Probes from the coordinator itself, in the background. */
 const dialHere = (
   context: Context,
   about: {

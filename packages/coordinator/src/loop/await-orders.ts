@@ -6,9 +6,9 @@ import { openOrders } from '../world/world.ts'
 import { waitUntil } from './wait-until.ts'
 
 /**
- * Waits, for a few seconds at most, until what a run that is over has left under way on connected hosts has
- * ended and newer facts have come: a forecast made before that would not be what is done. Says whether the
- * hosts are quiet; a run that goes on is not waited for.
+ * Waits a few seconds at most for a finished run's remaining orders on connected hosts to end and for newer
+ * facts to arrive, because a plan made earlier would be wrong. Returns false on timeout. An active run isn't
+ * waited for.
  */
 export const awaitOrders = async (context: Context, cluster: string): Promise<boolean> => {
   const run = context.world.runs.get(cluster)
@@ -17,8 +17,8 @@ export const awaitOrders = async (context: Context, cluster: string): Promise<bo
 }
 
 /**
- * The same for a deletion, which is refused while a step that could put something on a host is under way
- * there.
+ * Like {@link waitForLeftoverOrders}, but throws if a step is still running. A deletion needs this, because
+ * the step could still put something on a host.
  */
 export const requireQuiet = async (context: Context, cluster: string): Promise<void> => {
   if (await awaitOrders(context, cluster)) return

@@ -12,12 +12,12 @@ import { endTokensOf } from './end-tokens.ts'
 import type { ClosedRequest } from './requests.ts'
 import { copyDeletionsOf, lookAfter, outcomeOf, servedBy } from './served-requests.ts'
 
-/** What was decided for a cluster, and the run as it was before. */
+/** A cluster's decided round, and its run as it was before the round. */
 export type Decided = { readonly cluster: ClusterRow; readonly run: RunRow | null; readonly round: Round }
 
 /**
- * Commits what a round has decided, all at once, then sends its orders and tells what has ended. A round that
- * changes nothing commits nothing.
+ * Commits a round's decisions in one transaction, then sends its orders and emits events for what has ended.
+ * A round that changes nothing commits nothing.
  */
 export const carryOutRound = async (context: Context, decided: Decided): Promise<void> => {
   const { cluster, run: before, round } = decided
@@ -41,7 +41,7 @@ export const carryOutRound = async (context: Context, decided: Decided): Promise
   if (run !== null && run.state.kind !== before?.state.kind) await tell(context, run, served)
 }
 
-/** The waits of a cluster where they are not the same as before. */
+/** Returns the change to a cluster's stored waits, or none if they are unchanged. */
 const changedWaits = (
   { world }: Context,
   cluster: string,
@@ -60,7 +60,10 @@ const movedRun = (run: RunRow, { run: next, send }: Round, now: Time): RunRow | 
   return { ...run, ...next, endedAt: isOver ? now : null }
 }
 
-/** The cluster without the hosts that have left it, or that it is forgotten, and tokens for it end. */
+/**
+ * Returns the changes to the cluster when its run ends: departed hosts are dropped, or the cluster is deleted
+ * and its API tokens are revoked.
+ */
 const clusterAfter = async (context: Context, cluster: ClusterRow, { end }: Round): Promise<Changes> => {
   if (end === null || end.settled === cluster.settled) return {}
   return end.settled === null

@@ -10,10 +10,10 @@ import { awaitOrders } from './await-orders.ts'
 import { doAlone } from './do-alone.ts'
 import { forecastRequest, type StoredForecast } from './make-forecast.ts'
 
-/** Nobody approves it anew: it is the rest of a plan that was approved. */
+/** A catch-up needs no new approval, because it is the remainder of an approved plan. */
 const BY = 'catch-up'
 
-/** The hosts that a run has ended without, and that are back or were removed since. */
+/** Returns the hosts that a run skipped and that have since come back online or been removed. */
 const backFrom = ({ world }: Context, run: RunRow): readonly HostId[] =>
   leftBy(run).filter((id) => {
     const host = world.hosts.get(id)
@@ -22,7 +22,10 @@ const backFrom = ({ world }: Context, run: RunRow): readonly HostId[] =>
 
 const isQuiet = ({ phases }: Forecast): boolean => phases.every(({ lines }) => lines.length === 0)
 
-/** Only what these hosts missed was approved; what another one needs by now nobody has seen. */
+/**
+ * Only the changes that the skipped hosts missed were approved. Changes to any other host need the operator's
+ * review.
+ */
 const against =
   (left: readonly HostId[]) =>
   ({ phases }: Forecast): string | null => {
@@ -32,7 +35,7 @@ const against =
     return others ? 'other hosts need changes too: apply the spec again' : null
   }
 
-/** Nothing is left to do on them: the run has ended without the others alone. */
+/** Removes hosts that need no changes from the run's list of skipped hosts. */
 const settle = (context: Context, run: RunRow, back: readonly HostId[]): Promise<void> =>
   context.turn(async () => {
     const left = leftBy(run).filter((id) => !back.includes(id))
@@ -48,15 +51,15 @@ const predict = async (context: Context, cluster: ClusterRow): Promise<StoredFor
   return forecastRequest(context, { cluster, requests: [], by: BY })
 }
 
-/** Whether a host is back that the cluster's last run ended without. */
+/** Whether a host that the cluster's last run skipped is back online or was removed. */
 export const isCatchUpDue = (context: Context, { name }: ClusterRow): boolean => {
   const run = context.world.runs.get(name)
   return run !== undefined && backFrom(context, run).length > 0
 }
 
 /**
- * Gives hosts that were offline during a run what they missed: in a run of its own, which waits for the
- * upgrade window like any other.
+ * Applies the changes that hosts missed while they were offline. It starts a separate run, which waits for
+ * the upgrade window like any other.
  */
 export const catchUp = async (context: Context, cluster: ClusterRow): Promise<void> => {
   const run = context.world.runs.get(cluster.name)

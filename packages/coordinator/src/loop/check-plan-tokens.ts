@@ -20,11 +20,17 @@ import { membersOf, type World } from '../world/world.ts'
 import { tokensFor } from './cluster-tokens.ts'
 import { explainTokenGap, findTokenGap } from './token-gap.ts'
 
-/** Hosts that already run a cluster that the database doesn't have: it was created after the backup. */
+/**
+ * Returns the hosts that already run a cluster that is missing from the database, because it was created
+ * after the database backup.
+ */
 const forgottenMembers = ({ world }: Context, plan: Named): readonly TokenHolder[] =>
   world.clusters.has(plan.name) ? [] : tokenHolders(world, plan)
 
-/** The choices for a cluster, with the restores and rotations of its hosts if the database doesn't know it. */
+/**
+ * If the database doesn't know the cluster, adds the restores and rotations that its hosts report to the
+ * resolved config.
+ */
 export const withHostHistory = (context: Context, name: string, chosen: Settled): Settled => {
   if (context.world.clusters.has(name)) return chosen
   const settled = withHostIncarnation(context.world, { name, settled: chosen })
@@ -76,7 +82,10 @@ const findRestoredLater = ({ world }: Context, plan: Forecast): readonly Finding
     : [{ level: 'fatal', said: say('finding.restored-later', { cluster, host: host.name }), on: [] }]
 }
 
-/** A plan with an error added if the hosts use tokens that the coordinator lacks. A deletion needs none. */
+/**
+ * Adds a fatal finding to a plan if the hosts use tokens that the coordinator lacks, or are in a later
+ * incarnation. Deletions are exempt.
+ */
 export const withTokenFinding = async (context: Context, plan: Forecast): Promise<Forecast> => {
   const found = await tokenFinding(context, plan)
   const added = [...(found === null ? [] : [found]), ...findRestoredLater(context, plan)]

@@ -8,7 +8,7 @@ import { type Candidate, type Flaw, fromCopy, judgeSnapshots, seedsOf, serversOf
 /** A snapshot that is dated later than the chosen one, and why it wasn't chosen. */
 export type PassedOver = Candidate & { readonly flaw: Flaw }
 
-/** The snapshot to restore; `passedOver` is empty where it was chosen by name. */
+/** The snapshot to restore. `passedOver` is empty if it was chosen by name. */
 export type Chosen = Candidate & { readonly passedOver: readonly PassedOver[] }
 
 const UNCONFIRMED: Flaw = { kind: 'unconfirmed', reason: 'was reported by only one server' }
@@ -33,10 +33,10 @@ const newestGood = async (
 }
 
 /**
- * The restore point: what `--latest` takes, and what status, the web page and the metrics show. It is the
- * newest snapshot without a flaw. With several servers, one that a person asked for or that two servers
- * reported is preferred, so that a compromised server can't decide what the cluster goes back to. A misdated
- * snapshot is the last resort. While no server is reachable, it is what `--latest --onto` would take.
+ * Returns the restore point, which `--latest` uses and the status, web page and metrics show: the newest
+ * snapshot without a flaw, or a misdated one as a last resort. With several servers, it prefers one that an
+ * operator requested or that two servers reported, so that a compromised server can't choose it. While no
+ * server is reachable, it is the one that `--latest --onto` would use.
  */
 export const restorePointOf = async (
   context: Context,
@@ -52,7 +52,10 @@ export const restorePointOf = async (
   return { ...chosen, passedOver }
 }
 
-/** What to restore. `earlier` is the backup that `name` means, where that is of an earlier cluster. */
+/**
+ * Selects the snapshot to restore. `earlier` is set if `name` refers to a backup of an earlier cluster with
+ * the same name.
+ */
 export type Wanted = {
   readonly name: string | null
   readonly onto?: HostId
@@ -75,8 +78,8 @@ const chooseEarlier = (
 }
 
 /**
- * The snapshot of a name, or the restore point where that is null. Throws snapshot.* where there is none, or
- * the host would refuse it. `onto`: a new host that goes on with it, which has to come from a copy.
+ * Returns the named snapshot, or the restore point if `name` is null. Throws a `snapshot.*` error if there is
+ * none or the host would refuse it. With `onto`, a new host restores it, so it must come from a backup.
  */
 export const chooseSnapshot = async (
   context: Context,

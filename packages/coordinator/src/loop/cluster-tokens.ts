@@ -7,8 +7,8 @@ import { tokenName } from './order-secret.ts'
 const TOKENS = ['server-token', 'agent-token'] as const
 
 /**
- * The tokens that a cluster needs by now: the first ones, unless it was taken over, since then its first
- * server tells them, and those in their place.
+ * Returns the names of the tokens that a cluster needs: the initial ones and the current rotated ones. An
+ * adopted cluster's initial tokens are left out, because its first server reports them.
  */
 export const tokensFor = ({ adopts, rotated = {} }: Settled): readonly string[] => {
   const later = TOKENS.filter((name) => (rotated[name] ?? 0) > 0)
@@ -18,7 +18,10 @@ export const tokensFor = ({ adopts, rotated = {} }: Settled): readonly string[] 
   ]
 }
 
-/** Which tokens of a kind a cluster has had, 0 being the first. All are kept: older snapshots need them. */
+/**
+ * Returns the stored revisions of one of a cluster's tokens, where 0 is the initial one. All are kept,
+ * because older snapshots need them.
+ */
 export const tokensHad = async (
   { db }: Pick<Context, 'db'>,
   cluster: string,
@@ -32,7 +35,10 @@ export const tokensHad = async (
   })
 }
 
-/** The next of its kind: never one that the cluster has had, also where it has gone back to an older one. */
+/**
+ * Returns the revision for the next rotation. It is never one that the cluster has used, even after a restore
+ * went back to an older one.
+ */
 export const nextRevision = async (
   context: Pick<Context, 'db'>,
   cluster: string,
@@ -40,8 +46,8 @@ export const nextRevision = async (
 ): Promise<number> => Math.max(settled.rotated?.[what] ?? 0, ...(await tokensHad(context, cluster, what))) + 1
 
 /**
- * The settled choices with the server token that opens a snapshot: a cluster that goes back to one from
- * before a rotation goes back to its token too. As they are where no token of the cluster is that one.
+ * Returns the resolved config with the server token that decrypts a snapshot, because restoring to before a
+ * rotation also restores the old token. Unchanged if no stored token matches.
  */
 export const withTokenOf = async (
   context: Pick<Context, 'db' | 'keys'>,

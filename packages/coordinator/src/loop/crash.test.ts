@@ -25,7 +25,8 @@ describe('a coordinator that is killed before and after a commit', () => {
   it.each(Array.from({ length: SAMPLE }, (_, index) => index))(
     'goes on, and the hosts have begun nothing twice: sample %i',
     async (index) => {
-      // Odd moments are before a commit, even ones after it; the sample has both, spread over the whole life.
+      // Odd crash points are before a commit and even ones after it. The sample has both, spread over the
+      // cluster's lifecycle.
       const moment = Math.min(
         world.moments,
         Math.round(((index + 0.5) * world.moments) / SAMPLE / 2) * 2 + (index % 2),

@@ -8,7 +8,10 @@ import { toldSnapshots } from '../world/told-snapshots.ts'
 import { openRequests } from '../world/world.ts'
 import { judgeSnapshots } from './judge-snapshots.ts'
 
-/** What a server still has is deleted there, under an approval; its copy goes along. */
+/**
+ * A snapshot that a server still has must be deleted there, through an approved plan. That deletes its backup
+ * too.
+ */
 const refuseHeld = ({ world }: Context, row: ClusterRow, { snapshot: copy }: KnownCopy): void => {
   const holder = toldSnapshots(world, row).find(
     ({ snapshot }) =>
@@ -38,7 +41,7 @@ const refuseLast = (context: Context, row: ClusterRow, { snapshot: { name } }: K
     throw new DroverError('snapshot.last', `${name} is the last good snapshot of ${row.name}`)
 }
 
-/** Deletes a copy that a person asked to have deleted, unless it is intact and its cluster still needs it. */
+/** Deletes a backup at the operator's request, unless it is intact and its cluster still needs it. */
 export const deleteCopy = (context: Context, copy: KnownCopy, by: string): Promise<void> =>
   dropCopy(context, copy, {
     why: `${by} deleted it`,

@@ -16,12 +16,15 @@ import { newOrder, orderText } from './new-order.ts'
 import { isPaced } from './pace-members.ts'
 import { takenBack } from './queued-orders.ts'
 
-/** While an order is carried out its host says how it is so often, in ms; sooner where members of etcd change. */
+/**
+ * How often, and for how long, a host reports its facts after it gets an order. Hosts report faster during
+ * etcd membership changes.
+ */
 const PACE: ForAgent<'observe'> = { everyMs: 1000, forMs: 120_000 }
 
 /**
- * What is ordered: actions that were allowed, and the run that counts them (null: they serve a request, or
- * upkeep).
+ * The approved actions to turn into orders. `run` is null for actions that serve a request or routine
+ * maintenance.
  */
 export type Ordered = {
   readonly cluster: Pick<ClusterRow, 'name' | 'settled'>
@@ -33,10 +36,13 @@ export type Ordered = {
 const hashOf = async ({ db }: Context, run: RunRow | null): Promise<string | null> =>
   run === null ? null : readForecastHash(db, run.forecast)
 
-/** New orders, and the fences that they raise: to be committed together. */
+/** New orders and the fences that they increment, which must be committed together. */
 export type NewOrders = { readonly orders: readonly OrderRow[]; readonly fences: readonly Fence[] }
 
-/** Signs an order for each action. Call it in a turn; after their commit they go to `sendNew`. */
+/**
+ * Creates a signed order for each action. Call it while holding the lock, commit the result, then pass it to
+ * `sendNewOrders`.
+ */
 export const makeOrders = async (context: Context, about: Ordered): Promise<NewOrders> => {
   const { cluster, run, actions, by } = about
   const forecast = actions.length === 0 ? null : await hashOf(context, run)
@@ -62,12 +68,12 @@ export const makeOrders = async (context: Context, about: Ordered): Promise<NewO
   return { orders, fences: [...fences.values()] }
 }
 
-/** Gives new orders, which are committed, to their hosts. */
+/** Sends newly committed orders to their hosts. */
 export const sendNew = async (context: Context, { orders }: NewOrders): Promise<void> => {
   for (const order of orders) await send(context, order)
 }
 
-/** Orders what changes nothing else: signs, commits, sends. */
+/** Signs, commits and sends orders that come with no other change. */
 export const dispatch = async (context: Context, about: Ordered): Promise<NewOrders> => {
   const made = await makeOrders(context, about)
   await commit(context, made)
@@ -76,16 +82,16 @@ export const dispatch = async (context: Context, about: Ordered): Promise<NewOrd
 }
 
 /**
- * Gives an order to its host where that is connected; otherwise it goes out when the host is back. That it is
- * given away is stored first: an order that is still queued has never left, so that it can be taken back.
- * While two machines hold the host's key neither gets anything, not even what one of them has had before.
+ * Sends an order if its host is connected; otherwise it is sent when the host reconnects. It is stored as
+ * sent first, so a queued order is known never to have left and can be withdrawn. While two machines share
+ * the host's key, nothing is sent or resent to either.
  */
 export const send = async (context: Context, order: OrderRow): Promise<void> => {
   const session = context.hub().session(order.host)
   const host = context.world.hosts.get(order.host)
   if (session === undefined || session.state !== 'active' || host === undefined || isCloned(host)) return
-  // A session that has just opened may be a copy's: it is looked at in a turn of its own, and gets its orders
-  // there.
+  // A newly opened session may belong to a clone. The session's open handler checks that and then sends the
+  // orders.
   if (context.world.live.get(order.host)?.boot !== bootOf(session)) return
   const sent: OrderRow = {
     ...order,
@@ -104,10 +110,13 @@ export const send = async (context: Context, order: OrderRow): Promise<void> => 
   )
 }
 
-/** What tells one boot from another: the kernel's id alone does not tell two containers of one machine apart. */
+/**
+ * Returns an id that is unique to a boot of the host. The kernel's boot id alone is the same for two
+ * containers on one machine.
+ */
 export const bootOf = ({ hello }: HubSession): string => `${hello.bootId} ${String(hello.bootCount)}`
 
-/** Commits where an order stands, and tells it. */
+/** Commits an order's state together with an event. */
 const keep = (context: Context, order: OrderRow, code: 'order.sent' | 'order.overtaken'): Promise<void> => {
   const { kind, cluster, run } = order
   const host = nameOf(context.world, order.host)
@@ -116,8 +125,8 @@ const keep = (context: Context, order: OrderRow, code: 'order.sent' | 'order.ove
 }
 
 /**
- * A newer change of etcd's members that is under way, where the host was given up before it began with this
- * one.
+ * Finds a newer open etcd membership change that has superseded this order, which its host hadn't started
+ * yet.
  */
 const overtakenBy = ({ world }: Context, order: OrderRow): OrderRow | undefined =>
   order.class !== 'membership' || isBegun(order.state) || order.state.kind === 'abandoned'
@@ -132,9 +141,8 @@ const overtakenBy = ({ world }: Context, order: OrderRow): OrderRow | undefined 
       )
 
 /**
- * Sends every order of a host that has not ended: the agent answers those it knows with where they stand. A
- * change of members that another one has overtaken meanwhile is taken back instead, and planned anew in its
- * turn.
+ * Resends all open orders of a host; the agent answers known ones with their status. An etcd membership
+ * change that a newer one has superseded is withdrawn instead, and planned again later.
  */
 export const resend = async (context: Context, host: string): Promise<void> => {
   const open = [...context.world.orders.values()].filter(

@@ -6,7 +6,7 @@ import { policyFailure, type PolicyTask } from '../world/tasks.ts'
 import { approve } from './approve.ts'
 import type { StoredForecast } from './make-forecast.ts'
 
-/** A change that a policy makes without a person. */
+/** A change that a policy plans and approves without the operator. */
 export type AutomaticChange = {
   readonly task: PolicyTask
   /** Recorded as the approver. */
@@ -15,11 +15,11 @@ export type AutomaticChange = {
   readonly host?: string
   /** The event for an approved change. */
   readonly begun: Said
-  /** The event for a change that needs a person; it is recorded once for each reason. */
+  /** The event for a change that needs attention. It is recorded once for each reason. */
   readonly blocked?: (why: string) => Said
-  /** Makes the plan, or returns why none may be made. */
+  /** Creates the plan, or returns the reason why none can be created. */
   readonly plan: () => Promise<StoredForecast | string>
-  /** Why a person has to review this plan first, or null. */
+  /** Returns the reason why the operator must review this plan first, or null. */
   readonly against?: (forecast: Forecast) => string | null
 }
 
@@ -30,7 +30,10 @@ const approvablePlan = async ({ plan, against }: AutomaticChange): Promise<Store
   return fatal === undefined ? (against?.(made.forecast) ?? made) : render(fatal.said)
 }
 
-/** Plans a change and approves it. Throws the reason where it can't, so that the task runner backs off. */
+/**
+ * Plans a change and approves it automatically. Throws the reason if it can't, so that the task runner backs
+ * off.
+ */
 export const doAlone = async (
   context: Context,
   { name }: ClusterRow,
@@ -44,7 +47,7 @@ export const doAlone = async (
     throw new Error(made)
   }
   const check = (): void => {
-    // The hold may have begun while the plan was being made.
+    // A restore hold may have begun while the plan was being created.
     if (isHeldAfterRestore(context.world))
       throw new Error(
         "the coordinator's database is from a backup: check it, then run drover recovery confirm",

@@ -29,7 +29,7 @@ const bringUp = async () => {
   await world.until('done')
   await step(world.coordinator, world.site)
 }
-/** Time passes, in which the connected hosts go on reporting. */
+/** Advances the clock while the connected hosts keep reporting. */
 const pass = async (ms: number) => {
   world.coordinator.clock.advance(ms)
   await step(world.coordinator, world.site)
@@ -85,7 +85,7 @@ describe('an upload', () => {
 })
 
 describe('a restart on a server that is cut off', () => {
-  /** The server has carried the restart out, but is cut off before it reports. Then the deadline passes. */
+  /** The server executes the restart but disconnects before it reports. Then the deadline passes. */
   const restartAndCut = async () => {
     await bringUp()
     const { coordinator, site } = world

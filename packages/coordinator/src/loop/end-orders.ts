@@ -14,7 +14,9 @@ import { send } from './dispatch.ts'
 /** An upload or a request waits this long for an unreachable host. Then another server may take it over. */
 const UNREACHABLE_MS = 60_000
 
-/** Whether an approved plan has given the host up: it was replaced, or a deletion or restore goes without it. */
+/**
+ * Whether an approved plan has given up on the host: it was replaced, or a deletion or restore excludes it.
+ */
 const isLost = (world: World, name: string, host: HostId): boolean => {
   const settled = world.clusters.get(name)?.settled
   if (settled?.roles[host] === undefined || settled.lost?.[host] !== undefined) return true
@@ -34,9 +36,9 @@ const hostReason = ({ world, now }: Context, order: OrderRow): AbandonReason | n
 }
 
 /**
- * The order as abandoned, or nothing where it is still awaited. A disruptive step that is merely late may be
- * running on a cut-off host. Its `endedAt` stays null, so the planner goes on counting it as the cluster's
- * one change until the host reports the result, is removed or is declared lost.
+ * Returns the order as abandoned, or nothing if it is still awaited. A disruptive step that is merely late
+ * may be running on an unreachable host. Its `endedAt` stays null, so the planner keeps counting it as the
+ * cluster's one change until the host reports the result, is removed or is declared lost.
  */
 const abandoned = (context: Context, order: OrderRow): OrderRow[] => {
   const at = context.now()
@@ -65,8 +67,8 @@ export const endOrders = async (context: Context): Promise<void> => {
     })
     await commit(context, { orders, events })
     for (const { cluster } of orders) context.wake(cluster)
-    // A connected host answers an expired order with its result, or refuses it: either ends it. An order is
-    // still queued for a connected host where the disk was full when it was to be sent.
+    // A connected host answers an expired order with its result or a refusal, and either ends it. An order
+    // can still be queued for a connected host if the disk was full when it should have been sent.
     for (const order of unended(world))
       if (orders.includes(order) || order.state.kind === 'queued') await send(context, order)
   })

@@ -3,10 +3,10 @@ import type { Context } from '../context.ts'
 import { type ApiTokenRow, readApiTokens } from '../store/api-tokens.ts'
 import type { Changes } from '../store/changes.ts'
 
-/** API tokens that no longer work, and what is told of it: to be committed together. */
+/** Revoked API tokens and their events, which must be committed together. */
 export type EndedTokens = Pick<Changes, 'apiTokens' | 'events'>
 
-/** Ends tokens at a time (ms); those that were removed before stay as they are. */
+/** Returns the changes that revoke the tokens at `now`. Already revoked tokens are left alone. */
 export const endTokens = (
   rows: readonly ApiTokenRow[],
   { now, why }: { readonly now: Time; readonly why: string },
@@ -22,7 +22,10 @@ export const endTokens = (
   }
 }
 
-/** A token for one cluster ends with it: a later cluster of the same name is another one. */
+/**
+ * Returns the changes that revoke a deleted cluster's API tokens, so that they don't work for a later cluster
+ * with the same name.
+ */
 export const endTokensOf = async ({ db, now }: Context, cluster: string): Promise<EndedTokens> =>
   endTokens(
     (await readApiTokens(db)).filter((row) => row.cluster === cluster),

@@ -13,7 +13,7 @@ const sent = (kind: string): string[] =>
 const begin = async (spec = LARGE): Promise<void> =>
   expect((await approve(await forecast(spec))).status).toBe(201)
 
-/** Of each turn how many servers vote and how many learn. */
+/** Drives the run to a state, and collects the voter and learner counts seen after each step. */
 const watch = async (state: string): Promise<Set<string>> => {
   const seen = new Set<string>()
   for (let second = 0; second < 60 && runState(world.coordinator) !== state; second += 1) {

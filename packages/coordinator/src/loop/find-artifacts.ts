@@ -15,17 +15,19 @@ import { readArtifacts } from '../store/artifacts.ts'
 type Arch = 'amd64' | 'arm64'
 const ARCHS: readonly Arch[] = ['amd64', 'arm64']
 
-/** The hashes that were found, and a note for each list of sums that could not be read. */
+/**
+ * The artifact hashes that were found, and findings for unreadable checksum lists and for files missing from
+ * the cache.
+ */
 export type FoundArtifacts = {
   readonly artifacts: Settled['artifacts']
   readonly findings: readonly Finding[]
 }
 
 /**
- * The hashes that a spec's hosts will install, per architecture: from the spec itself, from the cache, or
- * (origin `release` only) from the release's own list of sums. An architecture without a known hash is left
- * out, and so is one whose file the cache would have to give (origin `cache`) and does not hold: the
- * preflight names it.
+ * Finds the hashes that a spec's hosts will install, per architecture: from the spec, the cache or, for
+ * origin `release` only, the release's checksum list. An architecture is left out if its hash is unknown or
+ * if origin is `cache` and the file isn't cached. The preflight checks report that.
  */
 export const findArtifacts = async (
   context: Context,
@@ -57,7 +59,7 @@ const absentCharts = ({ addons = [] }: ClusterSpec, cached: readonly Artifact[])
     )
     .map(({ name }) => finding('fatal', say('finding.chart-not-cached', { name })))
 
-/** Image archives that hosts would ask the cache for in vain. */
+/** Returns a fatal finding for each image archive that the spec needs and the cache lacks. */
 const absentImages = (
   { k3s }: ClusterSpec,
   archs: readonly Arch[],
@@ -89,7 +91,7 @@ const cachedHash = (cached: readonly Artifact[], version: string, arch: Arch): s
   cached.find((artifact) => artifact.kind === 'k3s' && artifact.version === version && artifact.arch === arch)
     ?.sha256 ?? null
 
-/** The hash of the k3s binary in a list of sums. */
+/** Extracts the k3s binary's hash from a release's checksum list. */
 export const hashIn = (sums: string, arch: Arch): string | null => {
   const name = releaseFile(arch)
   const line = sums.split('\n').find((entry) => entry.trimEnd().endsWith(` ${name}`))

@@ -15,15 +15,15 @@ import { type Among, draft } from './make-forecast.ts'
 import { waitUntil } from './wait-until.ts'
 
 type Results = FromAgent<'probed'>['results']
-/** A server that is connected, its address, and the network in which it asks for others by ARP. */
+/** A connected server, its address, and the subnet in which it can resolve other addresses by ARP. */
 type Asker = { readonly host: HostId; readonly from: string; readonly network: Pool }
 
 const API = 6_443
-/** The kernel gives up an address that nobody has after 3 s, which the second try sees. */
+/** The kernel gives up on an unused address after 3 s, which the second attempt detects. */
 const TRIES = 2
-/** A host dials so many of one question at a time. */
+/** How many targets of one probe request a host tries at a time. */
 const AT_ONCE = 32
-/** Of larger pools the first addresses are tried, which are given out first. */
+/** In larger pools, only the first addresses are probed, because they are allocated first. */
 const MOST = 256
 
 const askerOf = ({ hub, world }: Context, { roles, node }: Settled): Asker | undefined =>
@@ -41,7 +41,7 @@ const firstOf = ({ family, first, last }: Pool): readonly string[] =>
     renderAddress(4, first + BigInt(at)),
   )
 
-/** What a server finds at some addresses; nothing where it doesn't tell in time. */
+/** Has a server probe the addresses. Returns no results if it doesn't respond in time. */
 const dial = async (context: Context, { host, from }: Asker, ips: readonly string[]): Promise<Results> => {
   const { dialled } = context.world
   const id = randomUUID()
@@ -73,10 +73,9 @@ const findingOf = ({ what, text, pool }: Announced, results: Results, host: stri
 }
 
 /**
- * What speaks against addresses that hosts are to answer for from now on: a server has dialled them, and
- * something is there. Only an address for which nobody answers ARP can't be reached at all in a host's own
- * network; one that keeps silent is behind a firewall. No other network is tried. Waits a few seconds at
- * most.
+ * Finds new virtual IPs and pool addresses that are already in use, by having a server probe those in its own
+ * subnet. There, only an address with no ARP reply is unreachable, so a timeout means a device behind a
+ * firewall. Waits a few seconds at most.
  */
 export const findUsedAddresses = async (
   context: Context,
@@ -99,7 +98,7 @@ export const findUsedAddresses = async (
     .map((found) => ({ ...found, on: [asker.host] }))
 }
 
-/** Takes in what a server found; what nobody asked of this host is dropped. */
+/** Records a server's address probe result. A result that wasn't requested from this host is dropped. */
 export const takeDialled = ({ world }: Context, from: HostId, { id, results }: FromAgent<'probed'>): void => {
   if (world.dialled.get(id)?.host === from) world.dialled.set(id, { host: from, results })
 }

@@ -3,13 +3,12 @@ import type { Context } from '../context.ts'
 import { isOutdated } from './pace-members.ts'
 import { waitUntil } from './wait-until.ts'
 
-/** For as long as a busy host may take to tell once. */
+/** Lasts as long as a busy host may need to report once. */
 const PACE = { everyMs: 1000, forMs: 10_000 } as const
 
 /**
- * Has the connected servers of a cluster on etcd say how they are, and waits for them a few seconds at most:
- * whether the others are enough for a quorum is judged as it is now, and not by a word that a busy host gave
- * long ago.
+ * Requests fresh facts from the connected servers of an etcd cluster, and waits a few seconds at most. Quorum
+ * is then evaluated on current data rather than on an old report from a busy host.
  */
 export const hearServers = async (context: Context, cluster: string): Promise<void> => {
   const settled = context.world.clusters.get(cluster)?.settled

@@ -15,9 +15,9 @@ import { nameOf } from '../world/name-of.ts'
 import { snapshotsOn } from '../world/told-snapshots.ts'
 
 /**
- * Why `--latest` doesn't take a snapshot. One that is `refused` can't be restored at all, an `unavailable`
- * one only once its server is back, and the others by name. `reason` continues a sentence about the
- * snapshot.
+ * Why `--latest` skips a snapshot. A `refused` one can't be restored at all, an `unavailable` one only once
+ * its server is back, and the others only by name. `reason` continues a sentence that starts with the
+ * snapshot's name.
  */
 export type Flaw =
   | { readonly kind: 'refused'; readonly code: ErrorCode; readonly reason: string }
@@ -25,8 +25,7 @@ export type Flaw =
   | { readonly kind: 'degraded' | 'misdated' | 'unconfirmed'; readonly reason: string }
 
 /**
- * A snapshot, and the server that would restore it. `fetch` is set where it comes from the coordinator's
- * copy.
+ * A snapshot and the server that would restore it. `fetch` is set if it comes from the coordinator's backup.
  */
 export type Candidate = {
   readonly snapshot: SnapshotFact
@@ -38,20 +37,23 @@ export type Candidate = {
 type Source = Omit<Candidate, 'flaw'>
 
 /**
- * Where the cluster keeps its objects now: a cluster that is to go over to etcd has them in SQLite until it
- * has done so.
+ * Returns the datastore that the cluster uses right now. A cluster that is migrating to etcd is on SQLite
+ * until the migration is done.
  */
 export const datastoreIn = ({ world }: Context, { settled }: ClusterRow): Datastore =>
   world.hosts.get(settled.seed)?.facts?.value.facts.k3s?.datastore ??
   (settled.etcd === undefined ? 'sqlite' : 'etcd')
 
-/** The servers of a cluster, its first server first. */
+/** Returns the ids of a cluster's servers, starting with the first server. */
 export const serversOf = ({ settled: { roles, seed } }: ClusterRow): readonly HostId[] => [
   seed,
   ...(Object.keys(roles) as HostId[]).filter((id) => roles[id] === 'server' && id !== seed),
 ]
 
-/** The servers that may restore: on SQLite the one server, on etcd the connected ones that were members. */
+/**
+ * Returns the servers that may restore a snapshot: the only server on SQLite, or the connected former members
+ * on etcd.
+ */
 export const seedsOf = (context: Context, cluster: ClusterRow): readonly HostId[] => {
   const { world } = context
   const isAble = (id: HostId): boolean =>
@@ -62,7 +64,7 @@ export const seedsOf = (context: Context, cluster: ClusterRow): readonly HostId[
 
 const refused = (code: ErrorCode, reason: string): Flaw => ({ kind: 'refused', code, reason })
 
-/** What the host would refuse is refused here. */
+/** Rejects in advance any snapshot that the host would refuse to restore. */
 const refusalOf = (context: Context, cluster: ClusterRow, { snapshot, seed }: Source): Flaw | null => {
   const { cluster: of, opens, token, version, datastore } = snapshot
   if (of !== cluster.name) return refused('snapshot.cluster', `belongs to cluster ${of}`)
@@ -83,13 +85,13 @@ const doubtOf = ({ world, now }: Context, { snapshot }: Source): Flaw | null => 
     : null
 }
 
-/** A host gets some time to reconnect, as it needs after the coordinator has started. */
+/** A host gets a grace period to reconnect, which it needs after a coordinator restart. */
 const isUnreachable = ({ world, now }: Context, host: HostId): boolean => {
   const live = world.live.get(host)
   return live === undefined || (!live.online && now() - live.onlineAt >= SILENT_AFTER)
 }
 
-/** The servers that could restore right now. Without any, only a new host can, from a copy. */
+/** Returns the servers that could restore right now. Without any, only a new host can, from a backup. */
 const reachableSeeds = (context: Context, cluster: ClusterRow): readonly HostId[] =>
   seedsOf(context, cluster).filter((host) => !isUnreachable(context, host))
 
@@ -108,8 +110,8 @@ const heldOn = (context: Context, { cluster, seeds }: Scope, host: HostId): read
 }
 
 /**
- * A copy is fetched by a server that has no other snapshot of its name. Only that host can tell whether a
- * token opens it.
+ * A backup is fetched by a server that has no different snapshot with the same name. Only that host can tell
+ * whether its token decrypts it.
  */
 export const fromCopy = (
   context: Context,
@@ -136,8 +138,8 @@ const RANK: readonly (Flaw['kind'] | undefined)[] = [
 ]
 
 /**
- * Each snapshot of a cluster once, newest first, from its best source: a server before the coordinator's
- * copy, unless the server's has a worse flaw. `seeds` are the hosts that may restore.
+ * Lists each snapshot of a cluster once, newest first, from its best source: a server rather than the
+ * coordinator's backup, unless the server's has a worse flaw. `seeds` are the hosts that may restore.
  */
 export const judgeSnapshots = (
   context: Context,

@@ -39,7 +39,7 @@ const listed = async (): Promise<{ name: string; host: string | null; copied: nu
   }[]
 const copyOrders = (): Order[] => world.site.hosts[0].ledger.filter(({ kind }) => kind === 'snapshot.copy')
 const snapshotIn = ({ params }: Order): Snapshot => (params as { snapshot: Snapshot }).snapshot
-/** Somebody asked for the snapshot of this name. */
+/** Stores an operator's request for the snapshot with this name. */
 const ask = async (name: string): Promise<void> => {
   const { context } = world.coordinator
   const id = RequestIdSchema.parse(name.replace('manual-', 'req-'))
@@ -54,7 +54,7 @@ const ask = async (name: string): Promise<void> => {
   const row: RequestRow = { ...asked, state: 'done', message: null, answer: null }
   await context.turn(() => commit(context, { requests: [row] }))
 }
-/** What the server has, the oldest first. */
+/** Sets the server's snapshots, oldest first. */
 const hold = (...names: readonly string[]): void => {
   const [server] = world.site.hosts
   server.facts = {
@@ -63,7 +63,7 @@ const hold = (...names: readonly string[]): void => {
   }
 }
 
-/** What a host does that carries out an order to copy: all bytes are here, and are taken in. */
+/** Simulates a host executing an upload order: appends all bytes and finalizes the backup. */
 const bring = async (snapshot: Snapshot): Promise<void> => {
   const { context } = world.coordinator
   const sealer = copySealer(snapshot, copyKeyOf(context.keys.kek, snapshot))
@@ -71,7 +71,7 @@ const bring = async (snapshot: Snapshot): Promise<void> => {
   await takeCopy(context, snapshot, world.site.hosts[0].id)
 }
 
-/** Seconds pass; what was ordered is brought, where hosts do so. */
+/** Advances time, and completes the ordered uploads if `fixture.brings` is set. */
 const pass = async (seconds: number): Promise<void> => {
   for (let second = 0; second < seconds; second += 1) {
     const before = copyOrders().length
@@ -82,7 +82,7 @@ const pass = async (seconds: number): Promise<void> => {
 
 beforeEach(async () => {
   world.brings = true
-  // Whatever keeps copies goes through their store alone: there is no folder here.
+  // The in-memory store shows that backups only go through the store interface, never straight to a folder.
   world.coordinator = await startTestCoordinator({ copies: () => createMemoryCopies() })
   world.site = await enrolSite(world.coordinator)
   world.admin = await world.coordinator.token('admin')
@@ -244,7 +244,7 @@ describe('a copy and its snapshot', () => {
       [OTHER, null],
       [NAME, null],
     ])
-    // The copy is this cluster's by its UID, although the host dated it before the cluster's creation.
+    // The backup belongs to this cluster by UID, although the host dated it before the cluster's creation.
     expect((await post('clusters/home/restoration', { snapshot: null })).status).toBe(201)
     const forecast = await post('clusters/home/restoration', { snapshot: OTHER })
     expect(forecast.text).toContain('snapshot.fetch')

@@ -19,7 +19,10 @@ import { serversThatTold, toldSnapshots } from '../world/told-snapshots.ts'
 import { isCopyOrder, type World } from '../world/world.ts'
 import { dispatch } from './dispatch.ts'
 
-/** Of a host that refuses nothing is expected until it is asked again: another one may have the same. */
+/**
+ * A host that has refused uploads is skipped until its backoff ends, because another server may have the same
+ * snapshot.
+ */
 const isAble = ({ world, now }: Context, host: HostId): boolean =>
   world.hosts.get(host)?.state === 'active' &&
   world.live.get(host)?.online === true &&
@@ -42,7 +45,7 @@ const inputOf = async (context: Context, cluster: ClusterRow): Promise<CopyInput
   }
 }
 
-/** What one server told of at first, others tell of later. */
+/** Marks backups as confirmed once a second server has reported the same snapshot. */
 const heardTwice = (world: World, { copies }: CopyInput): readonly KnownCopy[] =>
   copies
     .filter(({ word, snapshot }) => word === 'alone' && serversThatTold(world, snapshot) > 1)
@@ -52,9 +55,9 @@ const keyOf = ({ snapshot }: HeldSnapshot): string =>
   `${snapshot.cluster} ${snapshot.name} ${snapshot.sha256}`
 
 /**
- * Has the good snapshots of a cluster copied here, the newest first, one at a time. It is no part of a run:
- * nobody approves it, no forecast holds it, and it changes nothing on the host. It runs under the global
- * lock, so it leaves the files to the pruning task.
+ * Orders uploads of a cluster's good snapshots, newest first and one at a time. Uploads change nothing on the
+ * host, so they need no plan, approval or run. This runs under the global lock, so it leaves deleting files
+ * to the pruning task.
  */
 export const keepCopies = async (context: Context, cluster: ClusterRow): Promise<void> => {
   const { world } = context
@@ -71,7 +74,8 @@ export const keepCopies = async (context: Context, cluster: ClusterRow): Promise
   if (next === undefined) return
   const { opens: _opens, ...snapshot } = next.snapshot
   const action = makeAction(['snapshot.copy', next.host], { snapshot }, say('why.snapshot.copy'))
-  // Counted when it is sent: also one that ends well without a copy being here does not come at once again.
+  // Count the attempt when it is sent, so that an upload that reports success without a backup arriving also
+  // backs off.
   const failed = (world.copyTries.get(keyOf(next))?.failed ?? 0) + 1
   world.copyTries.set(keyOf(next), { failed, at: context.now() })
   await dispatch(context, { cluster, run: null, actions: [action], by: 'snapshots' })
@@ -79,7 +83,7 @@ export const keepCopies = async (context: Context, cluster: ClusterRow): Promise
 
 const FORBIDDEN: readonly string[] = ['order.policy', 'order.veto']
 
-/** Remembers why the last upload of a cluster failed, and whether its host forbids them. */
+/** Records why a cluster's last backup upload failed, and whether its host forbids uploads. */
 export const noteCopyEnd = ({ copyRefusals, copyErrors }: World, order: OrderRow): void => {
   const { cluster, host, state, endedAt } = order
   if (state.kind === 'refused' || state.kind === 'failed') copyErrors.set(cluster, state.message)
@@ -90,7 +94,7 @@ export const noteCopyEnd = ({ copyRefusals, copyErrors }: World, order: OrderRow
   copyRefusals.set(host, { failed, at: endedAt ?? state.at, message: state.message })
 }
 
-/** What is copied by now, or can be no more, is counted no longer. */
+/** Drops the attempt counters of snapshots that are now backed up or no longer available. */
 const forgetTries = ({ world }: Context, cluster: string, missing: ReadonlySet<string>): void => {
   for (const key of world.copyTries.keys())
     if (key.startsWith(`${cluster} `) && !missing.has(key)) world.copyTries.delete(key)

@@ -6,8 +6,8 @@ import type { HostRow } from '../store/hosts.ts'
 type Results = FromAgent<'probed'>['results']
 
 /**
- * Keeps with a host's inventory how long its new connections to others took: the least time to a host is the
- * round trip, as good as it is known.
+ * Stores in a host's inventory how long its connections to other hosts took. The shortest connect time to a
+ * host is the best estimate of the round-trip time.
  */
 export const keepRoundTrips = async (context: Context, from: HostId, results: Results): Promise<void> => {
   const row = context.world.hosts.get(from)
@@ -22,7 +22,7 @@ export const keepRoundTrips = async (context: Context, from: HostId, results: Re
   await commit(context, { hosts: [known] })
 }
 
-/** Takes in the answer to a question of round trips; what nobody asked of this host is dropped. */
+/** Records the result of a round-trip probe. A result that wasn't requested from this host is dropped. */
 export const takeRoundTrips = async (
   context: Context,
   from: HostId,

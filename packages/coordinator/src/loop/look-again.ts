@@ -5,8 +5,8 @@ import { hearServers } from './hear-servers.ts'
 import { waitUntil } from './wait-until.ts'
 
 /**
- * Has the connected hosts among these look at themselves again, and waits for them a few seconds at most; who
- * has not answered is known as last seen.
+ * Requests a fresh inventory from those hosts that are connected, and waits a few seconds at most. A host
+ * that doesn't respond keeps its last inventory.
  */
 export const lookAgainAt = async (context: Context, ids: readonly HostId[]): Promise<void> => {
   const asked = context.now()
@@ -16,13 +16,13 @@ export const lookAgainAt = async (context: Context, ids: readonly HostId[]): Pro
   await waitUntil(context, () => waiting.every((id) => seenAt(context, id) >= asked))
 }
 
-/** Has the connected hosts among these look at themselves again, without waiting for them. */
+/** Requests a fresh inventory from those hosts that are connected, without waiting. */
 export const askToLook = async (context: Context, ids: readonly HostId[]): Promise<void> =>
   void (await Promise.all(ids.map((id) => ask(context, id))))
 
 /**
- * Has the connected hosts that a spec would put k3s on look at themselves again, so that a port that was just
- * freed or a disk that has just run full is judged as it is now, and so is the quorum of its cluster.
+ * Refreshes the connected hosts that a spec would install k3s on, and the facts of its etcd servers. Ports,
+ * disk space and quorum are then evaluated on current data.
  */
 export const lookAgain = async (context: Context, spec: ClusterSpec, among?: Among): Promise<void> =>
   void (await Promise.all([
@@ -30,7 +30,10 @@ export const lookAgain = async (context: Context, spec: ClusterSpec, among?: Amo
     hearServers(context, spec.cluster),
   ]))
 
-/** The servers, where a host would leave a cluster with Longhorn: they report where its replicas are. */
+/**
+ * Returns the servers if a host would leave a cluster that runs Longhorn, because they report where the
+ * replicas are.
+ */
 const replicaReporters = (context: Context, spec: ClusterSpec, among?: Among): readonly HostId[] => {
   const { clusters, hosts } = context.world
   const cluster = clusters.get(spec.cluster)

@@ -86,7 +86,7 @@ describe('a run', () => {
   it('takes back what never left when it is cancelled, and sends nothing new until it is retried', async () => {
     const [server, agent] = world.site.hosts
     const run = await begin()
-    // The agent's connection is broken, which nobody has noticed yet: its orders are stored and stay here.
+    // The agent's connection is broken but not yet detected, so its orders stay queued.
     world.coordinator.hub.disconnect(agent.id)
     await world.coordinator.plan()
     const states = (host: string): string[] =>

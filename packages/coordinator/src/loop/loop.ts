@@ -5,16 +5,22 @@ import type { World } from '../world/world.ts'
 import { reconcile } from './reconcile.ts'
 
 const PACE = 250
-/** Each cluster that something is open for is looked at so often at least; hundreds of them never all at once. */
+/**
+ * Each cluster with an open run or request is reconciled at least this often. The interval is split into
+ * slots, so that hundreds of clusters are never due together.
+ */
 const TICK = 5_000
 const PARTS = 20
-/** The others, every so many ticks: news of them wakes their plan in any case. */
+/** Idle clusters are polled this many times less often, because any change wakes them anyway. */
 const QUIET = 3
 
-/** Plans soon after each wake-up, at most four times a second for each cluster, one plan at a time. */
+/**
+ * Reconciles a cluster soon after each wake-up, one round at a time and at most four times a second per
+ * cluster.
+ */
 export type Loop = { readonly wake: (cluster: string | null) => void; readonly stop: () => Promise<void> }
 
-/** `failed`: why the last plan could not be made or carried out; null: it could. */
+/** `failed` is the error of the last round, or null if it succeeded. */
 type Pace = {
   last: number
   timer: NodeJS.Timeout | null
@@ -23,11 +29,14 @@ type Pace = {
   failed: string | null
 }
 
-/** The loop of a coordinator; events only wake it, it always reads the world again. */
+/**
+ * Creates the reconcile loop. It is level-triggered: events only wake it, and each round reads the current
+ * state.
+ */
 export const createLoop = (context: () => Context): Loop => {
   const paces = new Map<string, Pace>()
   let stopped = false
-  // A wake-up comes from inside a turn: what it starts must not count as part of it.
+  // Wake-ups happen while the lock is held, so the round must start outside that async context.
   const outside = AsyncLocalStorage.snapshot()
   const paceOf = (cluster: string): Pace => {
     const pace = paces.get(cluster) ?? { last: 0, timer: null, running: null, again: false, failed: null }
@@ -85,14 +94,14 @@ export const createLoop = (context: () => Context): Loop => {
   }
 }
 
-/** What status shows instead of waits that nobody works on. */
+/** The round that the status shows when planning fails, in place of outdated waits. */
 const failedPlan = (cluster: string, message: string): Plan => ({
   actions: [],
   waits: [],
   findings: [{ level: 'fatal', said: say('finding.no-plan', { cluster, message }), on: [] }],
 })
 
-/** The clusters whose turn it is in the so many-th part of a tick since the start. */
+/** Returns the clusters that are due in the given slot, counted from startup. */
 const dueIn = ({ clusters, runs, requests }: World, part: number): readonly string[] => {
   const asked = new Set([...requests.values()].map(({ cluster }) => cluster))
   return [...clusters.keys()].filter((name, place) => {

@@ -31,33 +31,37 @@ import { viewOf } from '../world/view.ts'
 import { withHostHistory, withTokenFinding } from './check-plan-tokens.ts'
 import { findArtifacts } from './find-artifacts.ts'
 
-/** A stored forecast beside its parsed content. */
+/** A plan's database row and its parsed content. */
 export type StoredForecast = { readonly row: ForecastRow; readonly forecast: Forecast }
 
-/** The hosts that a plan may use: all that are free too, or only those that the cluster has already. */
+/** Which hosts a plan may use: the cluster's members and all free hosts, or only its members. */
 export type Among = 'all' | 'members'
 
-/** A spec, who wants it planned, from which address, and among which hosts. */
+/** The spec to plan, who requested the plan and from which address, and which hosts it may use. */
 export type ForecastAsked = {
   readonly spec: ClusterSpec
   readonly by: string
-  /** The cluster that the spec was taken from, as it was then; by default, the cluster as it is now. */
+  /** The cluster as it was when the spec was taken from it. Defaults to the cluster as it is now. */
   readonly base?: ClusterRow
   readonly from?: string
   readonly among?: Among
-  /** The k3s that runs on its hosts is to be taken over. */
+  /** Whether the k3s that already runs on the hosts is to be adopted. */
   readonly isAdoption?: boolean
-  /** A person applies the spec: a member that has lost its address may get another one. */
+  /**
+   * Set when the operator applies the spec, which allows a member that lost its address to get another one.
+   */
   readonly followsAddresses?: true
-  /** What is known of the spec's text. */
+  /** Findings from parsing the spec's text. */
   readonly notes?: readonly Finding[]
-  /** The word by which the spec names its release; null or absent: it has a tag. */
+  /**
+   * The channel or alias by which the spec names its k3s release. Null or omitted if it names an exact tag.
+   */
   readonly versionWord?: string | null | undefined
 }
 
 /**
- * What would be chosen for a spec now, with what speaks against it; `previous`: what was chosen before, where
- * that is not all that the cluster has.
+ * Resolves a spec against the current state, and returns the config with its findings. `previous` overrides
+ * the cluster's stored config as the starting point.
  */
 export const settleNow = async (
   context: Context,
@@ -89,7 +93,9 @@ export const settleNow = async (
   }
 }
 
-/** The choices that a plan starts from, in the incarnation that the cluster's servers are in. */
+/**
+ * Returns the resolved config that a plan starts from, in the incarnation that the cluster's servers are in.
+ */
 const startingPoint = (
   { world }: Context,
   cluster: ClusterRow | undefined,
@@ -100,7 +106,7 @@ const startingPoint = (
   return { incarnation, previous: { ...(previous ?? cluster.settled), incarnation } }
 }
 
-/** A selector that no host fits may only be misspelt. */
+/** Warns about an agent selector that matches no host, because it may be misspelt. */
 const findNoAgents = ({ agents }: ClusterSpec, { roles }: Settled): readonly Finding[] =>
   agents?.select === undefined || Object.values(roles).includes('agent')
     ? []
@@ -110,8 +116,8 @@ const withWord = (settled: Settled, word: ForecastAsked['versionWord']): Settled
   typeof word === 'string' ? { ...settled, versionWord: word } : settled
 
 /**
- * Predicts the whole run for a spec, stores its exact bytes, and returns both; `previous` as in
- * {@link settleNow}.
+ * Predicts the whole run for a spec, stores the plan's exact bytes and returns it. `previous` is as in {@link
+ * resolveSpec}.
  */
 export const makeForecast = async (
   context: Context,
@@ -133,19 +139,19 @@ const callersOf = ({ world }: Context): readonly Caller[] =>
   })
 
 /**
- * What a forecast for requests is made of: `cluster` has the spec and choices that hold while they are
- * carried out.
+ * Options for planning requests. `cluster` has the spec and resolved config that apply while they are
+ * executed.
  */
 export type RequestForecast = {
   readonly cluster: ClusterRow
   readonly requests: readonly Request[]
   readonly by: string
   readonly findings?: readonly Finding[]
-  /** All: where a host has its first part in the cluster. */
+  /** Use `all` if a host joins the cluster through this plan. */
   readonly hosts?: 'all' | 'members'
 }
 
-/** Predicts what requests (delete cluster, restore) would do to a cluster. */
+/** Creates and stores the plan for requests such as deleting or restoring a cluster. */
 export const forecastRequest = async (context: Context, about: RequestForecast): Promise<StoredForecast> => {
   const { cluster, requests, by, hosts = 'members', findings = [] } = about
   const input = planInput(context, cluster.name, {
@@ -157,7 +163,7 @@ export const forecastRequest = async (context: Context, about: RequestForecast):
   return store(context, forecast(input, { runnersUp: [], findings }), { by, base: cluster })
 }
 
-/** What a spec would choose as things are now; nothing is stored. */
+/** Resolves a spec against the current state without storing anything. */
 export const draft = (context: Context, spec: ClusterSpec, among: Among = 'all'): Settled => {
   const cluster = context.world.clusters.get(spec.cluster)
   return settle({
@@ -169,7 +175,7 @@ export const draft = (context: Context, spec: ClusterSpec, among: Among = 'all')
   }).settled
 }
 
-/** Hosts that a spec would give a role, and on which no k3s of ours is yet. */
+/** Returns the hosts that a spec would give a role and that have no Drover-managed k3s yet. */
 export const draftMembers = (context: Context, spec: ClusterSpec, among: Among = 'all'): HostId[] =>
   (Object.keys(draft(context, spec, among).roles) as HostId[]).filter(
     (id) => (context.world.hosts.get(id)?.facts?.value.facts.k3s ?? null) === null,
@@ -208,7 +214,7 @@ const unsettled = (
   artifacts,
 })
 
-/** What the planner reads of a settled cluster now. */
+/** Builds the planner's input for a resolved cluster from the current state. */
 export const planInput = (
   context: Context,
   cluster: string,
@@ -254,8 +260,7 @@ const store = async (
   return { row, forecast: content }
 }
 
-/** The content of a stored forecast. */
 export const readContent = (row: ForecastRow): Forecast => readPlan(row)
 
-/** Hosts that a forecast gives a role. */
+/** Returns the hosts that have a role in a plan. */
 export const hostsOf = (content: Forecast): HostId[] => Object.keys(content.settled.roles) as HostId[]

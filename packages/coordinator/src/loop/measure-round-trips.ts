@@ -5,15 +5,15 @@ import { RTT_MS } from '../core/planner/settle/servers-fit.ts'
 import { type Among, draft } from './make-forecast.ts'
 import { waitUntil } from './wait-until.ts'
 
-/** SSH answers nearly everywhere, and a port on which nobody listens answers as quickly. */
+/** SSH is open nearly everywhere, and a closed port responds just as quickly. */
 const PORTS = [22, 6_443] as const
 
-/** The least of them counts. */
+/** The fastest attempt counts. */
 const TRIES = 10
 
 /**
- * A longer one may have been measured on a busy machine: it is measured again before it speaks against
- * anything.
+ * A longer round trip may have been measured on a busy machine, so it is measured again before it causes a
+ * finding.
  */
 const KNOWN_BELOW_US = RTT_MS.note * 1000
 
@@ -21,9 +21,8 @@ type Target = ForAgent<'probe'>['targets'][number]
 type Question = { readonly host: HostId; readonly from: string; readonly targets: readonly Target[] }
 
 /**
- * Has the servers that a spec would have on etcd dial each other where nobody knows yet how long that takes,
- * or it took long: etcd's timing follows from it. Waits a few seconds at most; what did not answer stays
- * unknown.
+ * Has a spec's etcd servers measure their round-trip times to each other where those are unknown or high,
+ * because etcd's timing is derived from them. Waits a few seconds at most; unanswered probes stay unknown.
  */
 export const measureRoundTrips = async (
   context: Context,
@@ -55,7 +54,7 @@ const questionsFor = (context: Context, { roles, node }: Settled): readonly Ques
   })
 }
 
-/** Asks a host that is connected; the id of the question, or null where it could not be asked. */
+/** Sends a probe request to a connected host. Returns its id, or null if it couldn't be sent. */
 const ask = async ({ hub, world }: Context, { host, from, targets }: Question): Promise<string | null> => {
   const session = hub().session(host)
   if (session?.state !== 'active') return null

@@ -7,7 +7,7 @@ import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { describe, expect, it, vi } from 'vitest'
 import { patchWorld } from '../world/patch-world.ts'
 
-/** A site with one more host, which no cluster has. */
+/** Adds one spare host, which belongs to no cluster, to a site. */
 const withSpare =
   (enrol: (coordinator: TestCoordinator) => Promise<Site>) =>
   async (coordinator: TestCoordinator): Promise<Site> => {

@@ -17,7 +17,7 @@ import { withTokenOf } from './cluster-tokens.ts'
 import { datastoreIn } from './judge-snapshots.ts'
 import { settleNow } from './make-forecast.ts'
 
-/** A cluster as it goes on from a copy on a host that had no part in it. */
+/** The spec, config and request for restoring a cluster from a backup onto a host that wasn't a member. */
 export type Moved = {
   readonly chosen: Chosen
   readonly params: RequestParams<'restore'>
@@ -26,7 +26,7 @@ export type Moved = {
   readonly findings: readonly Finding[]
 }
 
-/** The host that is to go on: a free one that is connected. */
+/** Returns the target host's id. Throws unless it is connected and belongs to no cluster. */
 const freeHost = ({ world }: Context, cluster: ClusterRow, name: string): HostId => {
   const host = hostByName(world, name)
   if (host === null) throw new DroverError('resource.unknown', `there is no host called ${name}`)
@@ -43,7 +43,10 @@ const freeHost = ({ world }: Context, cluster: ClusterRow, name: string): HostId
   return host.id
 }
 
-/** The servers that are lost: with one of them there the cluster goes back to the snapshot on that one. */
+/**
+ * Returns the cluster's servers, all of which must be offline. If one is connected, the restore has to happen
+ * there.
+ */
 const lostServers = ({ world }: Context, { name, settled }: ClusterRow): readonly HostId[] => {
   const servers = (Object.keys(settled.roles) as HostId[]).filter((id) => settled.roles[id] === 'server')
   const there = servers.find((id) => world.live.get(id)?.online === true)
@@ -55,7 +58,7 @@ const lostServers = ({ world }: Context, { name, settled }: ClusterRow): readonl
   return servers.toSorted()
 }
 
-/** What was chosen for the cluster, without those hosts. */
+/** Returns the resolved config without the given hosts. */
 const withoutHosts = (settled: Settled, gone: readonly HostId[]): Settled => {
   const rest = <T>(of: Readonly<Record<HostId, T>>): Record<HostId, T> =>
     Object.fromEntries(Object.entries(of).filter(([id]) => !gone.includes(id as HostId)))
@@ -70,8 +73,8 @@ const withoutHosts = (settled: Settled, gone: readonly HostId[]): Settled => {
 }
 
 /**
- * What becomes of a cluster that has lost all of its servers: another host goes on from a copy as the only
- * one. Its agents start again, since they look for the cluster where it was.
+ * Prepares the restore of a cluster that has lost all its servers onto a new host, which becomes its only
+ * server. The agent nodes restart, because they still point at the old servers.
  */
 export const moveOnto = async (
   context: Context,
@@ -96,7 +99,7 @@ export const moveOnto = async (
   const spec: ClusterSpec = {
     ...cluster.spec,
     servers,
-    // One server has SQLite where the spec names nothing: data of etcd stay there.
+    // A single server defaults to SQLite, so set the datastore explicitly to keep etcd data on etcd.
     ...(datastoreOf({ ...cluster.spec, servers }) === datastore ? {} : { datastore }),
   }
   const previous = withoutHosts(cluster.settled, gone)

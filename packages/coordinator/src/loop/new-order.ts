@@ -24,12 +24,11 @@ import { orderParams } from './order-params.ts'
 import { orderSecret } from './order-secret.ts'
 import { textIn } from './text-in.ts'
 
-/** Agents of 0.1.0 want it in each order, and read it as little as any other. */
+/** Agents of version 0.1.0 require `ttlMs` in every order, although no agent uses it. */
 const LIVES_FOR_OLD_AGENTS = 7_200_000
 
 const READS_TOKENS: ReadonlySet<Action['kind']> = new Set(['k3s.adopt', 'tokens.read'])
 
-/** What an order is made from. */
 export type OrderCause = {
   readonly action: Action
   readonly cluster: string
@@ -38,11 +37,11 @@ export type OrderCause = {
   readonly forecast: string | null
   readonly attempt: number
   readonly requestedBy: string
-  /** Raised for this order. */
+  /** The fence, already incremented for this order. */
   readonly fence: Fence
 }
 
-/** Builds and signs one order, with its secrets sealed to the host; its fence is stored along with it. */
+/** Builds and signs one order, with its secrets sealed to the host. Its fence must be stored with it. */
 export const newOrder = async (context: Context, cause: OrderCause): Promise<OrderRow> => {
   const { action, cluster } = cause
   const host = context.world.hosts.get(action.host)
@@ -100,7 +99,7 @@ export const newOrder = async (context: Context, cause: OrderCause): Promise<Ord
   }
 }
 
-/** What is settled of a cluster, as plans see it: without the hosts that have left it. */
+/** Returns a cluster's resolved config as the planner sees it, without the hosts that have left. */
 const settledNow = (context: Context, name: string): Settled | null => {
   const cluster = context.world.clusters.get(name)
   if (cluster === undefined) return null
@@ -115,7 +114,7 @@ const caNow = ({ world }: Context, name: string, host: HostRow): string | null =
   return cluster === undefined ? null : caFor(clusterCa(world, cluster.settled), host)
 }
 
-/** An order as it travels. */
+/** Encodes an order and its signature for the wire. */
 export const orderText = (order: OrderRow): { order: string; signature: string } => ({
   order: toText(order.bytes),
   signature: toText(order.signature),

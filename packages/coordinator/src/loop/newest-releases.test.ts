@@ -6,7 +6,10 @@ import { newestReleases } from './newest-releases.ts'
 
 const HOUR = 3_600_000
 
-/** Clusters of these versions, and a channel server that has one answer for all, or none. */
+/**
+ * Sets up clusters with these versions, and a channel server that always gives the same answer, or fails if
+ * it is null.
+ */
 const siteOf = (clusters: readonly (readonly [version: string, origin: string])[], answer: string | null) => {
   const [asked, world, clock] = [[] as string[], emptyWorld(), { now: 0 }]
   for (const [index, [version, origin]] of clusters.entries())

@@ -4,20 +4,20 @@ import type { ReleaseChannels } from './release-channels.ts'
 
 const HOUR = 3_600_000
 
-/** The minor version that a release belongs to, as channels name it: `v1.36`. */
+/** Returns a release's minor version in the form that channels use, such as `v1.36`. */
 export const lineOf = (version: string): string => version.split('.', 2).join('.')
 
-/** By line, the newest release that is known. */
+/** The newest known k3s release for each minor version. */
 export type NewestOf = ReadonlyMap<string, string | null>
 
 type Answer = { readonly at: number; readonly version: string }
 
-/** What was answered within the last hour, by line. */
+/** Caches the newest release of each minor version for an hour. */
 const answersOf = onceFor((_channels: ReleaseChannels) => new Map<string, Answer>())
 
 /**
- * The newest release of each minor version that clusters run, as plans ask for it; null where nobody said.
- * Clusters that don't download from the release are left out: their coordinator may have no network.
+ * Looks up the newest release of each minor version that clusters run, or null if the lookup fails. Clusters
+ * whose origin isn't `release` are skipped, because their coordinator may have no Internet access.
  */
 export const newestReleases = async ({ world, channels, now }: Context): Promise<NewestOf> => {
   const known = answersOf(channels)

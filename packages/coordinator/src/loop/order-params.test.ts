@@ -18,7 +18,7 @@ const spec = buildSpec({ servers: { names: ['one'] }, agents: { names: ['two'] }
 const bare = buildInput({ hosts, spec }).input
 const settled = settledInput(bare)
 
-/** What each order of a plan tells of the CA. */
+/** Lists the CA that each order of the next round carries. */
 const told = (input: typeof bare, ca: string | null): readonly string[] =>
   planCluster(input).actions.map((action) => {
     const params = orderParams(action, { settled: null, ca, capability: 2 }) as { readonly ca?: string }

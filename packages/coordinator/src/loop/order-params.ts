@@ -2,8 +2,8 @@ import { type Action, type Json, paramsForAgent, type Settled } from '@drover/pr
 import { settledMembers } from '../core/planner/firewall/ruleset.ts'
 
 /**
- * What is only known as an order is made: the settled choices, the cluster's CA (null: none to name), and the
- * capability of the host's Drover agent.
+ * Values that are only known when an order is created: the resolved config, the cluster's CA (null if there
+ * is none to send) and the capability level of the host's Drover agent.
  */
 export type KnownNow = {
   readonly settled: Settled | null
@@ -11,17 +11,17 @@ export type KnownNow = {
   readonly capability: number
 }
 
-/** True for what writes the tokens of a host that finds its cluster by another one. */
+/** Whether the action writes the tokens of a host that joins the cluster through another host. */
 const joins = ({ kind, params }: Action): boolean =>
   (kind === 'k3s.adopt' && !params.tells) ||
   (kind === 'k3s.config' && 'server' in params.config) ||
   (kind === 'k3s.start' && (params.role === 'agent' || !params.initialises))
 
 /**
- * The params of an action as its order carries them. Members that it names by digest go along as a list: it
- * throws where the cluster's members are not those that were approved; the agent holds the list against the
- * digest as well. Joiners get the CA to look for, which no approval could name: there is none before the
- * first server has started. Optional params that the host's Drover agent doesn't know are left out.
+ * Builds the params that an action's order carries, without optional ones that the host's Drover agent
+ * doesn't know. A member digest is expanded to the member list, which the agent also checks; this throws if
+ * the members aren't the approved ones. Joining hosts get the expected CA, which no plan could name because
+ * it doesn't exist until the first server starts.
  */
 export const orderParams = (action: Action, known: KnownNow): Json =>
   paramsForAgent({ kind: action.kind, params: completeParams(action, known) }, known.capability)

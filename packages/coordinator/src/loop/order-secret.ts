@@ -6,7 +6,7 @@ import { copyKeyOf } from '../copies/copy-keys.ts'
 import { ticketOf } from '../copies/ticket.ts'
 import { boxSecret, readSecret, secretId, type SecretRow } from '../store/secrets.ts'
 
-/** Which secret, and for which order to do what. */
+/** Identifies a secret by name, and the order and action that need it. */
 export type SecretWanted = {
   readonly cluster: string
   readonly order: string
@@ -14,7 +14,10 @@ export type SecretWanted = {
   readonly name: string
 }
 
-/** A secret that an order carries: its own ticket, the key of the copy that it makes, or one of the cluster's. */
+/**
+ * Returns a secret that an order carries: its transfer ticket, the key for the backup that it uploads, or a
+ * cluster token.
+ */
 export const orderSecret = async (
   { db, keys }: Pick<Context, 'db' | 'keys'>,
   { cluster, order, action, name }: SecretWanted,
@@ -24,16 +27,16 @@ export const orderSecret = async (
   return readSecret(db, secretId(cluster, tokenName(name, whichOf(action, name))), keys.kek)
 }
 
-/** The name under which a token is stored, of those of its kind that a cluster has had; 0: the first. */
+/** Returns the name under which a revision of a token is stored. Revision 0 is the initial token. */
 export const tokenName = (name: string, which: number): string =>
   which === 0 ? name : `${name}-${String(which)}`
 
-/** Which token of a kind an order brings. */
+/** Returns the token revision that an action delivers. */
 const whichOf = ({ kind, params }: Action, name: string): number => {
   if (kind === 'k3s.rotate') return params.to
   return kind === 'k3s.config' ? (params.held?.[name] ?? 0) : 0
 }
 
-/** A secret of 32 bytes that nobody has chosen, closed as it is stored. */
+/** Generates a random 32-byte secret, encrypted for storage. */
 export const newSecret = ({ keys, now }: Pick<Context, 'keys' | 'now'>, id: string): Promise<SecretRow> =>
   boxSecret({ id, value: utf8(toText(randomBytes(32))), kek: keys.kek, now: now() })

@@ -2,11 +2,11 @@ import { type ForAgent, type Forecast, type HostId, STALE_AFTER, type Time } fro
 import type { Context } from '../context.ts'
 
 /**
- * How often members tell how they are, and for how long at a time, in ms; it is asked for anew when half of
- * that is over.
+ * How often etcd members report during a membership change, and for how long per request. The request is
+ * renewed at half time.
  */
 const PACE = { everyMs: 250, forMs: 20_000 } as const
-/** Where they are only restarted, a quicker pace gains nothing and takes the processors from k3s as it starts. */
+/** For mere restarts, faster reporting gains nothing and takes CPU from k3s while it starts. */
 const RESTARTS = { ...PACE, everyMs: 1_000 } as const
 
 const paceOf = ({ phases }: Forecast): ForAgent<'observe'> =>
@@ -16,7 +16,7 @@ const paceOf = ({ phases }: Forecast): ForAgent<'observe'> =>
     ? PACE
     : RESTARTS
 
-/** True for a run in which members of etcd come or go, if only for a restart. */
+/** Whether a plan adds, removes or restarts etcd members. */
 export const changesMembers = ({ phases }: Forecast): boolean =>
   phases.some(({ lines }) => lines.some(({ action }) => action.class === 'membership'))
 
@@ -24,16 +24,19 @@ type At = Pick<Context, 'world' | 'now'>
 
 const leftMs = ({ world, now }: At, host: HostId): number => (world.live.get(host)?.paced?.until ?? 0) - now()
 
-/** True for a host that tells how it is at the pace of a change of members. */
+/** Whether a host is currently reporting at the faster rate used for etcd membership changes. */
 export const isPaced = (at: At, host: HostId): boolean => leftMs(at, host) > 0
 
-/** True for a server with k3s whose last word is older than what a change of members may go by. */
+/** Whether a k3s server's last report is too old to base an etcd membership change on. */
 export const isOutdated = ({ world, now }: At, host: HostId): boolean => {
   const facts = world.hosts.get(host)?.facts ?? null
   return facts !== null && facts.value.facts.k3s !== null && now() - facts.seenAt > STALE_AFTER.etcd
 }
 
-/** Keeps a connected server at that pace; gives since when it is, or null where it can't be asked. */
+/**
+ * Keeps a connected server reporting at the faster rate. Returns since when it has, or null if it isn't
+ * connected.
+ */
 const keepPaced = (context: Context, host: HostId, forecast: Forecast): Time | null => {
   const { world, now, log } = context
   const [session, live] = [context.hub().session(host), world.live.get(host)]
@@ -48,9 +51,9 @@ const keepPaced = (context: Context, host: HostId, forecast: Forecast): Time | n
 }
 
 /**
- * Has all servers tell up to four times a second how they are: the next change of members goes by that, and
- * by nothing that is older than 5 s. Gives those whose word is older and that have not had as long to answer:
- * whoever decided now would take them for silent.
+ * Has all servers report up to four times a second, because etcd membership changes only use facts less than
+ * 5 s old. Returns the servers whose facts are older but that still have time to respond. Deciding now would
+ * wrongly treat them as unreachable.
  */
 export const paceMembers = (
   context: Context,

@@ -13,7 +13,7 @@ import { openRequests } from '../world/world.ts'
 import { forecastRequest, type StoredForecast } from './make-forecast.ts'
 import { newRequest } from './requests.ts'
 
-/** What is asked for, by whom, with what speaks against it; `hosts`: as in a forecast for requests. */
+/** A request, its author and the findings to add to its plan. `hosts` is as in RequestPlanOptions. */
 export type Asked<K extends RequestKind> = {
   readonly kind: K
   readonly params: RequestParams<K>
@@ -22,7 +22,7 @@ export type Asked<K extends RequestKind> = {
   readonly hosts?: 'all' | 'members'
 }
 
-/** Stores a request and predicts it; the same one that was never approved is used again. */
+/** Stores a request and creates its plan. An identical open request is reused. */
 export const predictRequest = async <K extends RequestKind>(
   context: Context,
   cluster: ClusterRow,

@@ -4,8 +4,8 @@ import type { OrderRow } from '../store/orders.ts'
 import type { RunRow } from '../store/runs.ts'
 
 /**
- * An order that its host has not begun, as it is once it is taken back at a moment (ms); `by`: what takes its
- * place.
+ * Returns an unstarted order marked as superseded at `now`. `by` is the id of the run or order that replaces
+ * it.
  */
 export const takenBack = (order: OrderRow, by: string, now: number): OrderRow => ({
   ...order,
@@ -13,10 +13,7 @@ export const takenBack = (order: OrderRow, by: string, now: number): OrderRow =>
   endedAt: now,
 })
 
-/**
- * Orders of a run that never left the coordinator, each as it is once taken back; `by` is the run that takes
- * them.
- */
+/** Returns a run's unsent orders, marked as superseded by the run `by`. */
 export const queuedOrders = (context: Context, run: RunRow, by: string): OrderRow[] =>
   [...context.world.orders.values()]
     .filter((order) => order.run === run.id && order.state.kind === 'queued')

@@ -9,7 +9,7 @@ import { writeArtifact } from '../store/artifacts.ts'
 import { createReleaseChannels } from './release-channels.ts'
 import { createReleaseSums } from './release-sums.ts'
 
-// A server of the test's own is upstream: it has the channels and the lists of sums.
+// A local HTTP server stands in for upstream and serves the channels and checksum lists.
 const held = {} as {
   server: Server
   files: Record<string, string>
@@ -45,7 +45,7 @@ afterEach(async () => {
   await new Promise((resolve) => void held.server.close(resolve))
 })
 
-/** The release `version` is there, and `stable` means it. */
+/** Publishes a release and points the `stable` channel at it. */
 const publish = (version: string, hash: string): void => {
   held.files['/channels/stable'] = version
   held.files[`/${version}/sha256sum-amd64.txt`] = `${hash.repeat(64)}  k3s\n`

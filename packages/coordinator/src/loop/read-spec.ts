@@ -11,8 +11,8 @@ import type { SpecFiles } from '../core/spec/with-files.ts'
 import { readArtifacts } from '../store/artifacts.ts'
 
 /**
- * Reads a spec as a person wrote it. Where it names its release by a word (`stable`, `1.36`), one is chosen
- * here, once: everything after this knows only the tag.
+ * Parses a user's spec. If it names its k3s release by an alias (`stable`, `1.36`), the alias is resolved
+ * here once, so that later code only sees the exact tag.
  */
 export const readSpec = async (
   context: Context,
@@ -33,10 +33,13 @@ const findRelease = async (context: Context, asked: ReleaseAsked, upgrade: boole
   return chooseRelease(asked, { approved, upgrade, cached, upstream })
 }
 
-/** k3s has released the same Kubernetes up to four times. */
+/** Build suffixes to try, newest first. k3s has re-released the same Kubernetes version up to four times. */
 const BUILDS = [5, 4, 3, 2, 1]
 
-/** A channel, or of `v1.36.2` the last release with a list of sums: no channel is that narrow. */
+/**
+ * Resolves a channel. A patch version such as `v1.36.2` has no channel, so it resolves to its latest build
+ * with a checksum list.
+ */
 const ask = async ({ channels, releases }: Context, word: string): Promise<Upstream> => {
   if (!/^v\d+\.\d+\.\d+$/.test(word)) return channels.read(word)
   const tags = BUILDS.map((build) => `${word}+k3s${String(build)}`)

@@ -23,7 +23,7 @@ import { withdrawUnanswered } from './requests.ts'
 import { withStaleNodes } from './stale-nodes.ts'
 import { restrainRound } from './restrain-round.ts'
 
-/** One round for a cluster: reads the world, decides, commits, sends. */
+/** Runs one round for a cluster: reads the state, decides, commits and sends orders. */
 export const reconcile = async (context: Context, name: string): Promise<void> => {
   const cluster = context.world.clusters.get(name)
   if (cluster === undefined) return
@@ -32,7 +32,7 @@ export const reconcile = async (context: Context, name: string): Promise<void> =
   if (run === null) context.world.known.approved.delete(name)
   const forecast = run === null ? null : await approvedForecast(context, run)
   const isPaced = forecast !== null && needsPace(context, cluster, forecast)
-  // The next round follows on what they tell.
+  // The servers' next reports trigger the next round.
   if (isPaced && awaitsServers(context, cluster, forecast)) return
   const input = await withStaleNodes(context, inputOf(context, cluster, { forecast, isPaced }))
   const round = await restrainRound(context, cluster, decideRound(input, run, forecast))
@@ -44,8 +44,8 @@ export const reconcile = async (context: Context, name: string): Promise<void> =
 }
 
 /**
- * True for a run that changes members, but not while it only goes on waiting for its window, for days
- * perhaps. Whatever is to be done again is decided by what its servers say then.
+ * Whether a run changes etcd members and isn't just waiting for its upgrade window, which can take days. Once
+ * there is work again, it is decided on fresh reports.
  */
 const needsPace = (context: Context, cluster: ClusterRow, forecast: Forecast): boolean => {
   if (!changesMembers(forecast)) return false
@@ -54,7 +54,10 @@ const needsPace = (context: Context, cluster: ClusterRow, forecast: Forecast): b
   return actions.length > 0 || !waits.some(isWindow)
 }
 
-/** True while servers have yet to answer; a coordinator that has made no plan since its start says so. */
+/**
+ * Whether servers have yet to report. If no round has been planned since startup, this records the wait so
+ * that the status shows it.
+ */
 const awaitsServers = (context: Context, cluster: ClusterRow, forecast: Forecast): boolean => {
   const awaited = paceMembers(context, cluster.settled.roles, forecast)
   const { plans } = context.world
@@ -74,7 +77,10 @@ const openRun = (context: Context, cluster: string): RunRow | null => {
   return run !== undefined && isActive(run) ? run : null
 }
 
-/** It is read once for all rounds of a run: it may be large, and never changes. */
+/**
+ * Returns a run's approved plan. It is cached for all rounds of the run, because it may be large and never
+ * changes.
+ */
 const approvedForecast = async ({ db, world: { known } }: Context, run: RunRow): Promise<Forecast> => {
   const before = known.approved.get(run.cluster)
   if (before?.id === run.forecast) return before.content
@@ -86,8 +92,8 @@ const approvedForecast = async ({ db, world: { known } }: Context, run: RunRow):
 }
 
 /**
- * The world as the planner reads it; while members of etcd change, their servers tell four times a second how
- * they are.
+ * Builds the planner's input. `isPaced` means that the servers report up to four times a second for an etcd
+ * membership change.
  */
 const inputOf = (
   context: Context,

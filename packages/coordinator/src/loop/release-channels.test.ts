@@ -4,7 +4,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest'
 import { startProxy } from '@drover/test/kit/proxy/start-proxy.ts'
 import { channelBaseOf, createReleaseChannels, type ReleaseChannels } from './release-channels.ts'
 
-/** What the channel server answers to a path: where it redirects to, or a status with a text. */
+/** The fake channel server's response for a path: a redirect target, or a status and body. */
 type Answer = string | readonly [status: number, text: string]
 
 const held = {} as {
@@ -106,7 +106,7 @@ it('asks through the proxy that it is told', async () => {
   const proxies = { http: '', https: proxy.url, except: '' }
   const host = `update.test:${new URL(held.base).port}`
   const channels = createReleaseChannels({ base: `https://${host}`, now: () => 0, limitMs: 30_000, proxies })
-  // No TLS is spoken there: it is enough that it was reached.
+  // The test server doesn't speak TLS, so only the proxy's CONNECT is checked.
   expect(await channels.read('stable')).toMatchObject({ version: null })
   expect(proxy.asked).toEqual([`CONNECT ${host}`])
   await proxy.stop()

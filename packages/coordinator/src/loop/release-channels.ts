@@ -5,16 +5,16 @@ import { isPlain } from '@drover/protocol/node'
 import { askBriefly, reasonOf, textOf } from './ask-briefly.ts'
 import type { ReleaseSumsOptions } from './release-sums.ts'
 
-/** Where k3s says which release a channel has now: `<base>/<channel>`. */
+/** The k3s channel server, which serves each channel at `<base>/<channel>`. */
 const CHANNELS = 'https://update.k3s.io/v1-release/channels'
 
 const LIMIT = 3000
 const FORGET = 30_000
 
-/** Asks which release a channel (`stable`, `latest`, `v1.36`) has now. */
+/** Resolves a k3s channel (`stable`, `latest`, `v1.36`) to its current release. */
 export type ReleaseChannels = { readonly read: (channel: string) => Promise<Upstream> }
 
-/** The channels that go with the settings: those that they name, else those of their mirror, else upstream's. */
+/** Returns the channel server's base URL: the configured one, or else the mirror's, or else upstream's. */
 export const channelBaseOf = (settings: {
   readonly releaseBase?: string | undefined
   readonly channelBase?: string | undefined
@@ -23,9 +23,8 @@ export const channelBaseOf = (settings: {
   (settings.releaseBase === undefined ? CHANNELS : `${settings.releaseBase.replace(/\/+$/, '')}/channels`)
 
 /**
- * Asks as k3s's install script does: the channel server redirects to the page of the release, whose address
- * ends with its tag; a mirror may answer with the tag itself. Who did not answer is not asked again within 30
- * s.
+ * Resolves channels as the k3s install script does: the server redirects to the release page, whose URL ends
+ * with the tag. A mirror may respond with the tag itself. Failures are cached for 30 s.
  */
 export const createReleaseChannels = ({
   base,
@@ -55,7 +54,7 @@ export const createReleaseChannels = ({
 
 const MISSING = 'it returned 404'
 
-/** The tag that a text or an address ends with. */
+/** Extracts the k3s release tag from the end of a text or URL. */
 const tagIn = (text: string): string | null =>
   K3sVersionSchema.safeParse(shorthandMeant('k3s.version', text)).data ?? null
 

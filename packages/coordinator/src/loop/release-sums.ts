@@ -6,16 +6,13 @@ const LIMIT = 3000
 const FORGET = 30_000
 const MOST = 64
 
-/** A release's list of SHA-256 sums, or why it was not read; and what was asked. */
+/** A release's SHA-256 checksum list, or the reason why it couldn't be read, with its URL. */
 export type Sums = { readonly url: string; readonly text: string | null; readonly failure: string | null }
 
-/** Reads the lists of sums that a release comes with. */
+/** Fetches the checksum lists of k3s releases. */
 export type ReleaseSums = { readonly read: (version: string, arch: string) => Promise<Sums> }
 
-/**
- * What a reader of sums takes: the base of all releases, a clock (ms) and the longest that one list may take
- * (ms, 3 s).
- */
+/** The base URL, a clock in milliseconds, and the timeout per request (default 3 s). */
 export type ReleaseSumsOptions = {
   readonly base: string
   readonly now: () => number
@@ -24,9 +21,8 @@ export type ReleaseSumsOptions = {
 }
 
 /**
- * Reads `sha256sum-<arch>.txt` of a release (k3s docs, "installation"). A list is asked for once; one that
- * could not be read is not asked for again within 30 s, so that planning again without a network does not
- * wait again.
+ * Fetches and caches a release's `sha256sum-<arch>.txt` (k3s docs, "installation"). Failures are cached for
+ * 30 s, so that planning again without a network doesn't wait again.
  */
 export const createReleaseSums = ({
   base,

@@ -14,7 +14,7 @@ const world = useSite()
 
 const clockOf = (time: number): string => new Date(time).toISOString().slice(11, 16)
 
-/** A cluster whose window opens after so many hours, for one hour. */
+/** Creates a cluster whose one-hour upgrade window opens after the given number of hours. */
 const beginWith = async (hours: number | null): Promise<void> => {
   const from = world.coordinator.clock.now() + (hours ?? 0) * HOUR
   const window = `upgrade: { window: '${clockOf(from)}-${clockOf(from + HOUR)}' }\n`
@@ -22,7 +22,7 @@ const beginWith = async (hours: number | null): Promise<void> => {
   await world.until('done')
 }
 
-/** A host tells that its certificates end after so many days. */
+/** Has a host report that its certificates expire after the given number of days. */
 const tellEnd = async (days: number, host = world.site.hosts[0]): Promise<void> => {
   const { state } = inventoryOf(host)
   if (state === undefined) throw new Error('the host has no state')
@@ -56,7 +56,7 @@ describe("k3s's certificates", () => {
     expect(await saidNow()).toContainEqual(
       expect.stringMatching(/^certificates of k3s in cluster home end on /),
     )
-    // What the host told before says nothing of the new ones.
+    // The host's last report still shows the old certificates, which must not trigger another renewal.
     await look()
     await step(world.coordinator, world.site)
     expect(renewed()).toEqual([1, 1])

@@ -9,12 +9,14 @@ import { isHeard } from '../world/world.ts'
 import { doAlone } from './do-alone.ts'
 import { askRotation } from './rotate.ts'
 
-/** Who approves what the spec's own window is for. */
+/** The approver recorded for automatic renewals, which the spec's upgrade window authorizes. */
 const BY = 'upgrade.window in the spec'
-/** Hosts tell their certificates now and then: what they told before the last renewal says nothing. */
+/**
+ * Hosts report their certificates only occasionally, so reports may still show the old ones after a renewal.
+ */
 const PAUSE = 30 * 86_400_000
 
-/** When the first certificate ends of a host that is there, if that is soon; null: none does. */
+/** Returns the earliest certificate expiry among the online hosts if it is soon, otherwise null. */
 const firstEnd = ({ world, now }: Context, cluster: ClusterRow): number | null => {
   const isThere = (id: HostId): boolean => {
     const host = world.hosts.get(id)
@@ -23,17 +25,19 @@ const firstEnd = ({ world, now }: Context, cluster: ClusterRow): number | null =
   return endingSoon(world, cluster, now()).own.find(({ id }) => isThere(id))?.at ?? null
 }
 
-/** One thing at a time: whatever a run still has to do, or somebody has stopped, comes first. */
+/** An unfinished or stopped run takes precedence over a renewal. */
 const isAtRest = ({ world }: Context, { name }: ClusterRow): boolean => {
   const run = world.runs.get(name)
   return run === undefined || run.state.kind === 'done'
 }
 
-/** Whether certificates of the cluster expire soon, its upgrade window is open, and no run comes first. */
+/**
+ * Whether the cluster's certificates expire soon, its upgrade window is open, and no run takes precedence.
+ */
 export const isRenewalDue = (context: Context, cluster: ClusterRow): boolean =>
   isOpen(cluster.spec, context.now()) && isAtRest(context, cluster) && firstEnd(context, cluster) !== null
 
-/** Renews k3s's certificates before they expire: k3s itself does so only when it starts. */
+/** Renews the k3s certificates before they expire, because k3s itself only does so when it starts. */
 export const renewCertificates = async (context: Context, cluster: ClusterRow): Promise<void> => {
   const { db, now } = context
   const ends = firstEnd(context, cluster)

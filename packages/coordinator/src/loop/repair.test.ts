@@ -38,7 +38,7 @@ describe('a spec that says after how long a server is replaced', () => {
     await cutHost(world.coordinator, host)
     delete world.site.nodes[host.name]
   }
-  /** Minutes pass, in which the others go on telling how they are. */
+  /** Advances the clock while the connected hosts keep reporting. */
   const pass = async (minutes: number): Promise<void> => {
     world.coordinator.clock.advance(minutes * MINUTE)
     for (const host of world.site.hosts)
@@ -46,7 +46,7 @@ describe('a spec that says after how long a server is replaced', () => {
         await connectHost(world.coordinator, host, world.site.nodes)
     for (let second = 0; second < 2; second += 1) await step(world.coordinator, world.site)
   }
-  /** It is away for a moment each time. */
+  /** Disconnects the host for a minute, the given number of times. */
   const flap = async (host: ScriptedHost, times: number): Promise<void> => {
     for (let time = 0; time < times; time += 1) {
       await cutHost(world.coordinator, host)
@@ -80,7 +80,10 @@ describe('a spec that says after how long a server is replaced', () => {
     expect(text).toContain('finding.repair-blocked')
   })
 
-  /** The third server is replaced, and comes back with these volumes; gives what it was told to do since. */
+  /**
+   * Replaces the third server, which then returns with these volumes. Returns a function that lists its steps
+   * since.
+   */
   const backWith = async (volumes: readonly string[]): Promise<() => readonly string[]> => {
     await world.approve(await world.forecast(SPEC))
     await world.until('done')
@@ -165,7 +168,7 @@ describe('a spec that says after how long a server is replaced', () => {
     const spare = world.site.hosts.find(({ name }) => name === 'node-5')
     expect(spare?.ledger.map(({ kind }) => kind)).toContain('k3s.start')
     expect(context.world.plans.get('home')?.waits.map(({ key }) => key)).toEqual(['window@upgrade'])
-    // For days, perhaps: nobody reports four times a second meanwhile.
+    // The wait may last days, so no server should be reporting at the faster rate.
     expect(servers().filter(({ id }) => isPaced(context, id))).toEqual([])
   })
 

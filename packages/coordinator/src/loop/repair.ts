@@ -8,23 +8,29 @@ import { stillHeard } from '../world/still-heard.ts'
 import { doAlone } from './do-alone.ts'
 import { replaceHost } from './replace-host.ts'
 
-/** Who approves what the spec's own policy asks for. */
+/** The approver recorded for repairs, which the spec's `repair` policy authorizes. */
 const POLICY = 'repair in the spec'
-/** A cluster that loses one server after the other has another fault than that one of them is dead. */
+/**
+ * Repair at most once a day. A cluster that loses one server after another has a different problem than a
+ * dead server.
+ */
 const PAUSE = 86_400_000
 
 const MS = { m: 60_000, h: 3_600_000 } as const
 
 const msOf = (after: string): number => Number.parseInt(after, 10) * (after.endsWith('h') ? MS.h : MS.m)
 
-/** A server that is gone, for so many minutes. */
+/** A server and how many minutes it has been unreachable. */
 type Gone = { readonly host: HostRow; readonly minutes: number }
 
-/** The servers that a cluster counts on. */
+/** Returns the cluster's servers, except those that are leaving. */
 const serversOf = ({ settled: { roles, leaving = [] } }: ClusterRow): readonly HostId[] =>
   (Object.keys(roles) as HostId[]).filter((id) => roles[id] === 'server' && !leaving.includes(id))
 
-/** The one server that is away while all others are connected: else the fault could lie on the way to them. */
+/**
+ * Returns the offline server only if all others are connected. Otherwise the fault could be in the network
+ * path to them.
+ */
 const onlyAway = ({ world }: Context, cluster: ClusterRow): HostRow | null => {
   const servers = serversOf(cluster)
   const [away, ...more] = servers.filter((id) => world.live.get(id)?.online !== true)
@@ -34,13 +40,16 @@ const onlyAway = ({ world }: Context, cluster: ClusterRow): HostRow | null => {
 const isAtWork = ({ world }: Context, { name }: ClusterRow): boolean =>
   world.runs.get(name)?.endedAt === null && !awaitsWindow(world, name)
 
-/** The server that nobody of its cluster has heard of for as long as the spec says. */
+/**
+ * Returns the server that neither the coordinator nor its cluster has heard from for the spec's
+ * `repair.after`.
+ */
 const goneFrom = (context: Context, cluster: ClusterRow): Gone | null => {
   const { world, now } = context
   const { repair: policy } = cluster.spec
   if (policy === undefined || isAtWork(context, cluster)) return null
   const host = onlyAway(context, cluster)
-  // one that comes and goes may be back in a minute: it is named in status, and left alone
+  // A flapping server may be back in a minute, so it is shown in the status but not replaced.
   if (
     host === null ||
     flapsOf(world, host.id, now()).length > 0 ||
@@ -52,7 +61,7 @@ const goneFrom = (context: Context, cluster: ClusterRow): Gone | null => {
   return gone < msOf(policy.after) ? null : { host, minutes: Math.floor(gone / MS.m) }
 }
 
-/** Why the cluster's last run rules out a repair without a person, or null. */
+/** Why the cluster's last run rules out an automatic repair, or null. */
 const againstRepair = ({ world, now }: Context, { name }: ClusterRow): string | null => {
   const run = world.runs.get(name)
   if (run?.approvedBy === POLICY && now() - run.startedAt < PAUSE)
@@ -61,11 +70,11 @@ const againstRepair = ({ world, now }: Context, { name }: ClusterRow): string | 
   return run?.state.kind === 'cancelled' ? `that would continue run ${run.id}, which was cancelled` : null
 }
 
-/** Whether a server of the cluster has been unreachable for as long as its spec's `repair` says. */
+/** Whether a server of the cluster has been unreachable for the time set in the spec's `repair`. */
 export const isRepairDue = (context: Context, cluster: ClusterRow): boolean =>
   goneFrom(context, cluster) !== null
 
-/** Replaces the dead server of a cluster; throws the reason where a person has to do it. */
+/** Replaces a cluster's dead server. Throws the reason if the operator has to do it. */
 export const repairCluster = async (context: Context, cluster: ClusterRow): Promise<void> => {
   const gone = goneFrom(context, cluster)
   if (gone === null) return

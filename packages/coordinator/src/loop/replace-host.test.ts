@@ -12,7 +12,7 @@ import type { TestCoordinator } from '@drover/test/kit/coordinator/coordinator.t
 import { useSite } from '@drover/test/kit/coordinator/use-site.ts'
 import { describe, expect, it } from 'vitest'
 
-/** Three servers, an agent, and a host that no cluster has. */
+/** Three servers, an agent node and a spare host. */
 const withSpare = async (coordinator: TestCoordinator): Promise<Site> => {
   const { hosts, nodes } = await enrolLarge(coordinator)
   const spare = makeScriptedHost({ name: 'node-9', ip: '10.0.0.19', labels: { role: 'spare' } })
@@ -20,7 +20,7 @@ const withSpare = async (coordinator: TestCoordinator): Promise<Site> => {
   return { hosts: [...hosts, spare], nodes }
 }
 
-/** Whose addresses the firewalls of the others let in changes with it. */
+/** A spec with a firewall, so that the replacement also changes which addresses the other hosts allow. */
 const GUARDED = `${LARGE}firewall: { admins: [10.0.0.0/24] }\n`
 
 describe('a server that is gone for good', () => {
@@ -55,7 +55,7 @@ describe('a server that is gone for good', () => {
     expect(Object.keys(cluster()?.settled.roles ?? {})).not.toContain(hostNamed('node-4').id)
     const had = hostNamed('node-4').ledger.length
     await connectHost(world.coordinator, hostNamed('node-4'), world.site.nodes)
-    // whatever else is wanted of the cluster can be approved although it is there and not clean yet
+    // Other plans can be approved while the returned host hasn't been cleaned up yet.
     const changed = GUARDED.replace('node-4', 'node-9').replace('10.0.0.0/24', '10.0.0.0/16')
     expect(await world.approve(await world.forecast(changed))).toMatchObject({ status: 201 })
     await pass(20)

@@ -12,17 +12,19 @@ import { type ForecastAsked, makeForecast, type StoredForecast } from './make-fo
 import { measureRoundTrips } from './measure-round-trips.ts'
 import { refuseActive } from './requests.ts'
 
-/** Who says that a host is gone for good, and which host takes its place, by name, where the spec has names. */
+/**
+ * Options for replacing a lost host. `other` names the replacement, for specs that list their hosts by name.
+ */
 export type ReplacementAsked = Omit<ForecastAsked, 'spec'> & {
   readonly other?: string | undefined
-  /** No person is there to read the plan. */
+  /** Set for an automatic repair, whose plan no operator reviews. */
   readonly unasked?: true
 }
 
 /**
- * Predicts what happens when a host is gone for good: its cluster lets go of it, and the host that the spec
- * means next takes its place. That it is gone counts from the approval on; that nobody hears of it any more
- * is for the caller to know.
+ * Plans the replacement of a permanently lost host: its cluster removes it, and the next host that the spec
+ * selects takes its place. The host counts as lost once the plan is approved. The caller must check that it
+ * is really unreachable.
  */
 export const replaceHost = async (
   context: Context,

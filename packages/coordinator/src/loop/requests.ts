@@ -24,7 +24,10 @@ import { forecastRequest, type StoredForecast } from './make-forecast.ts'
 
 const PATIENCE = 600_000
 
-/** Who wants a kubeconfig, sealed to which key; `server`: the name of the server that it is to go through. */
+/**
+ * Who requests a kubeconfig and the public key to seal it to. `server` names the server that it should point
+ * at.
+ */
 export type KubeconfigAsked = {
   readonly sealTo: string
   readonly by: string
@@ -32,8 +35,8 @@ export type KubeconfigAsked = {
 }
 
 /**
- * Stores the request for a kubeconfig, sealed to the key of who asks; a plan serves it soon. Throws
- * request.invalid for a host that is no server.
+ * Stores a request for a kubeconfig sealed to the requester's key. The next round serves it. Throws
+ * `request.invalid` if the named host isn't a server.
  */
 export const askKubeconfig = (
   context: Context,
@@ -53,7 +56,6 @@ export const askKubeconfig = (
     return row
   })
 
-/** The id of a server of the cluster. */
 const serverIn = ({ world }: Context, cluster: ClusterRow, name: string): HostId => {
   const host = hostByName(world, name)
   if (host === null || cluster.settled.roles[host.id] !== 'server')
@@ -62,9 +64,8 @@ const serverIn = ({ world }: Context, cluster: ClusterRow, name: string): HostId
 }
 
 /**
- * Stores the request to delete a cluster and predicts what that does. It is carried out only under an
- * approval of that forecast; an earlier open request is used again. What an earlier run left under way is
- * waited for, a run that goes on is not.
+ * Stores a request to delete a cluster, reusing an identical open one, and creates the plan that must be
+ * approved to execute it. It waits for a finished run's leftover orders, but not for an active run.
  */
 export const askDeletion = async (
   context: Context,
@@ -75,7 +76,10 @@ export const askDeletion = async (
   return context.turn(() => storeDeletion(context, cluster, asked))
 }
 
-/** Who wants a cluster deleted, and without which of its hosts, by name; `release`: for Drover alone. */
+/**
+ * Who requests the deletion, and the names of the hosts to skip. With `release`, only Drover forgets the
+ * cluster.
+ */
 export type DeletionAsked = {
   readonly by: string
   readonly without: readonly string[]
@@ -108,7 +112,7 @@ const storeDeletion = async (
   })
 }
 
-/** Copies outlive their cluster: somebody may have deleted it by mistake. */
+/** Backups outlive their cluster, in case it was deleted by mistake. */
 const copiesStay = ({ world, copies }: Context, cluster: string): readonly Finding[] => {
   const count = [...world.copies.values()].filter(({ snapshot }) => snapshot.cluster === cluster).length
   return count === 0
@@ -117,8 +121,8 @@ const copiesStay = ({ world, copies }: Context, cluster: string): readonly Findi
 }
 
 /**
- * Throws resource.conflict while a run of the cluster goes on: what changes all of it waits for its end. One
- * that only waits for its window gives way.
+ * Throws `resource.conflict` while the cluster has an active run, because cluster-wide operations must wait
+ * for it. A run that is only waiting for its upgrade window doesn't count.
  */
 export const refuseActive = ({ world }: Context, cluster: ClusterRow): void => {
   const running = world.runs.get(cluster.name)
@@ -129,7 +133,10 @@ export const refuseActive = ({ world }: Context, cluster: ClusterRow): void => {
   )
 }
 
-/** The id of a member that is away: whoever is there is uninstalled with the others. */
+/**
+ * Returns the id of an offline member. A connected one can't be skipped, because it is uninstalled with the
+ * others.
+ */
 const awayIn = ({ world }: Context, cluster: ClusterRow, name: string): HostId => {
   const host = hostByName(world, name)
   if (host === null || cluster.settled.roles[host.id] === undefined)
@@ -142,26 +149,23 @@ const awayIn = ({ world }: Context, cluster: ClusterRow, name: string): HostId =
   return host.id
 }
 
-/** How a request ended. */
 export type RequestEnd = {
   readonly state: Exclude<RequestRow['state'], 'open'>
   readonly message: string | null
   readonly answer: string | null
 }
 
-/** A request that has ended. */
 export type ClosedRequest = RequestRow & RequestEnd
 
-/** A request with its end. */
 export const closed = (row: RequestRow, end: RequestEnd): ClosedRequest => ({ ...row, ...end })
 
-/** A request that nobody serves any more. */
+/** Returns the request closed as withdrawn, with the reason. */
 export const withdrawn = (row: RequestRow, message: string): ClosedRequest =>
   closed(row, { state: 'withdrawn', message, answer: null })
 
 /**
- * Takes back requests for a kubeconfig or a snapshot that no server has answered for 10 minutes: who asked
- * has long given up.
+ * Withdraws kubeconfig and snapshot requests that no server has answered for 10 minutes, because the
+ * requester has given up by then.
  */
 export const withdrawUnanswered = async (context: Context, cluster: string): Promise<void> => {
   const before = context.now() - PATIENCE
@@ -176,7 +180,6 @@ export const withdrawUnanswered = async (context: Context, cluster: string): Pro
   await commit(context, { requests: unanswered.map((row) => withdrawn(row, message)) })
 }
 
-/** A request as the API shows it. */
 export const showRequest = (row: RequestRow): RequestShown => ({
   id: row.id,
   kind: row.kind,
@@ -188,7 +191,7 @@ export const showRequest = (row: RequestRow): RequestShown => ({
   answer: row.answer,
 })
 
-/** A request of a person, open and not stored yet. */
+/** Builds an open request without storing it. */
 export const newRequest = <K extends RequestKind>(
   kind: K,
   cluster: ClusterRow,

@@ -12,7 +12,7 @@ const hostNamed = (name: string): ScriptedHost =>
   world.site.hosts.find((host) => host.name === name) ?? world.site.hosts[0]
 const SNAPSHOT = { first: { cluster: 'home', incarnation: 1 } }
 const seen = { at: 0 }
-/** What was done since the cluster was up, in order, without the copies that are kept beside. */
+/** Lists the steps since the cluster came up, in order, without snapshot and schedule steps. */
 const told = (): string[] =>
   world.site.hosts
     .flatMap((host) => host.ledger.map((order) => ({ order, name: host.name })))

@@ -6,21 +6,21 @@ import type { EarlierCopy } from '../store/copies.ts'
 import { nameOf } from '../world/name-of.ts'
 import type { Chosen, PassedOver } from './choose-snapshot.ts'
 
-/** The options of a restore, as the person gave them; `snapshot` is null for `--latest`. */
+/** The operator's options for a restore. `snapshot` is null for `--latest`. */
 export type RestoreOptions = {
   readonly snapshot: string | null
-  /** The backup that `snapshot` names, where that is of an earlier cluster of this name. */
+  /** The backup that `snapshot` names, if it belongs to an earlier cluster with this name. */
   readonly earlier?: EarlierCopy | undefined
   readonly without?: readonly string[]
-  /** A host that has no part in the cluster: it goes on in the place of all servers. */
+  /** A host outside the cluster that replaces all of its servers. */
   readonly onto?: string | undefined
-  /** The cluster goes back to the k3s that took the snapshot, too. */
+  /** Also roll k3s back to the version that took the snapshot. */
   readonly withK3s?: boolean
 }
 
 const minuteOf = (at: Time): string => `${new Date(at).toISOString().slice(0, 16).replace('T', ' ')} UTC`
 
-/** The same restore, with this snapshot. */
+/** Builds the command for the same restore with this snapshot. */
 const commandFor = ({ snapshot }: PassedOver, { without = [], onto, withK3s }: RestoreOptions): string =>
   [
     `drover restore ${snapshot.cluster} --snapshot ${snapshot.name}`,
@@ -41,7 +41,10 @@ const passedOverFinding = ({ world }: Context, one: PassedOver, options: Restore
   return finding('asks', say('finding.restore-newer-away', { ...args, server, command }))
 }
 
-/** What the plan of a restore says about its snapshot: its age, why it was chosen, and each newer one. */
+/**
+ * Returns a restore plan's findings about its snapshot: its age, why it was chosen, and each newer one that
+ * was skipped.
+ */
 export const restoreFindings = (
   context: Context,
   chosen: Chosen,

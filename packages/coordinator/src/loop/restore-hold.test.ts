@@ -28,7 +28,7 @@ const pass = async (seconds: number): Promise<void> => {
   for (let second = 0; second < seconds; second += 1) await step(world.coordinator, world.site)
 }
 
-/** A deletion is approved, its orders reach no host, and it is cancelled. The backup is from in between. */
+/** Approves a deletion whose orders reach no host, takes a database backup, then cancels the run. */
 const cancelledDeletion = async () => {
   await create()
   const run = await world.approve(

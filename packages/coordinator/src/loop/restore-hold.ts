@@ -12,7 +12,7 @@ import { RESTORE_SETTING, type RestoreRecord } from '../world/recovery.ts'
 
 type Holding = Pick<Context, 'db' | 'world' | 'removals' | 'announce' | 'now' | 'log'>
 
-/** Commits the record together with other changes. Call it in a turn. */
+/** Commits the database restore record together with other changes. Call it while holding the lock. */
 export const saveRestore = async (
   context: Holding,
   record: RestoreRecord,
@@ -27,9 +27,9 @@ const isExpiredChange = (order: OrderRow, now: number): boolean =>
   isDisruptive(order.class) && order.state.kind !== 'queued' && now > orderDeadline(order)
 
 /**
- * Pauses every open run, and ends the orders that would be sent when their host connects. What the backup
- * calls open may have been cancelled or finished long ago. A disruptive order that was sent and has expired
- * stays: no host begins it any more, and it is the cluster's one change until its host reports.
+ * Pauses every open run and ends the orders that would be sent when their host connects, because work that is
+ * open in the backup may have been cancelled or finished long ago. An expired disruptive order that was sent
+ * is kept: no host will start it any more, and it blocks other changes until its host reports.
  */
 const stopOpenWork = ({ world, now }: Holding): Required<Pick<Changes, 'runs' | 'orders' | 'events'>> => {
   const [at, said] = [now(), say('run.paused.restore')]
@@ -54,7 +54,10 @@ const stopOpenWork = ({ world, now }: Holding): Required<Pick<Changes, 'runs' | 
   }
 }
 
-/** Begins the hold after a restore: stops open work, and records the hosts as the database has them. */
+/**
+ * Begins the hold that follows a database restore: stops open work and records the hosts as the database has
+ * them.
+ */
 export const beginHold = async (
   context: Holding,
   cause: Pick<RestoreRecord, 'detectedBy' | 'epochSeen'>,
@@ -75,7 +78,10 @@ export const beginHold = async (
   )
 }
 
-/** At the start, before any host connects: loads the record, and begins the hold if the file is a backup. */
+/**
+ * Loads the restore record at startup, before any host connects, and begins a hold if the database file is a
+ * backup.
+ */
 export const loadRestore = async (context: Holding): Promise<void> => {
   context.world.recovery.restore = await readSetting<RestoreRecord>(context.db, RESTORE_SETTING)
   if ((await readSetting<boolean>(context.db, IS_BACKUP)) === true)

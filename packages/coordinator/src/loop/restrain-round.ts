@@ -14,7 +14,10 @@ const WRITES_TOKENS: readonly Action['kind'][] = ['k3s.config', 'k3s.adopt', 'k3
 const revisions = ({ held }: TokenHolder): number =>
   Object.values(held).reduce((sum, count) => sum + count, 0)
 
-/** Asks a running server for its tokens: the most rotated one first, and the others in turn if that fails. */
+/**
+ * Requests the tokens from a running server: the one with the most rotations first, then the others if that
+ * fails.
+ */
 const requestTokens = async (context: Context, cluster: ClusterRow): Promise<void> => {
   const { world, now } = context
   const servers = tokenHolders(world, cluster)
@@ -45,8 +48,8 @@ const withFinding = (round: Round, said: Finding['said']): Round => ({
 })
 
 /**
- * Without a run, the loop still wipes a host that was declared lost when it returns. After a restore that
- * host may be a member again, so only what a person has just requested goes out.
+ * Even without a run, the reconciler wipes a lost host when it returns. After a database restore that host
+ * may be a member again, so only orders for an operator's requests are sent.
  */
 const whileHeld = (round: Round): Round =>
   withFinding(
@@ -55,8 +58,9 @@ const whileHeld = (round: Round): Round =>
   )
 
 /**
- * A round without what a coordinator with an outdated database must not do. While the hosts use tokens that
- * it lacks, it asks a server for them, and a round that would write tokens is skipped, so its run waits.
+ * Removes from a round whatever a coordinator with an outdated database must not do. While the hosts use
+ * tokens that it lacks, it requests them from a server and skips rounds that would write tokens, so the run
+ * waits.
  */
 export const restrainRound = async (
   context: Context,

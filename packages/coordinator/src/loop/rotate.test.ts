@@ -19,7 +19,7 @@ const approve = ({ json }: TestAnswer): Promise<TestAnswer> =>
 const until = (state: string): Promise<void> =>
   driveUntil(world.coordinator, world.site, { until: () => runState(world.coordinator) === state })
 const rotate = (what: string): Promise<TestAnswer> => post('clusters/home/rotation', { what })
-/** What each host has begun since the cluster came up. */
+/** Lists the steps that each host has started since the cluster came up. */
 const ledger = (): string[][] =>
   world.site.hosts.map((host) =>
     host.ledger
@@ -37,7 +37,7 @@ beforeEach(async () => {
 })
 afterEach(() => world.coordinator.remove())
 
-/** A secret as a host gets it with its newest order of a kind. */
+/** Decrypts a secret from a host's newest order of the given kind. */
 const given = async (host: ScriptedHost, kind: string, name: string): Promise<string> => {
   const order = host.ledger.findLast((one) => one.kind === kind) as Order
   const sealed = fromText(order.sealed[name] ?? '') ?? new Uint8Array()

@@ -10,11 +10,11 @@ import { planInput, type StoredForecast } from './make-forecast.ts'
 import { predictRequest } from './predict-request.ts'
 import { refuseActive } from './requests.ts'
 
-/** What is rotated, and who wants it; `inWindow`: only within the window of upgrades. */
+/** What to rotate and who requests it. `inWindow` restricts the rotation to the upgrade window. */
 export type RotationAsked = { readonly what: Rotation; readonly by: string; readonly inWindow?: boolean }
 
 /**
- * The settled choices with the rotations of certificates that hosts have had and a restored database lacks.
+ * Adds to the resolved config the certificate rotations that hosts report and a restored database lacks.
  * Hosts also count each new CA, as `wantedCertificates` does.
  */
 const withHostCertificates = (world: World, settled: Settled): Settled => {
@@ -24,7 +24,7 @@ const withHostCertificates = (world: World, settled: Settled): Settled => {
   return had > certificates ? { ...settled, rotated: { ...settled.rotated, certificates: had } } : settled
 }
 
-/** Stores the request for a rotation and predicts it: each host is brought to what the cluster then has. */
+/** Stores a rotation request and creates the plan that brings every host to the new revision. */
 export const askRotation = async (
   context: Context,
   cluster: ClusterRow,

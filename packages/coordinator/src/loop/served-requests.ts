@@ -11,7 +11,10 @@ import { openRequests } from '../world/world.ts'
 import { askToLook } from './look-again.ts'
 import { closed, type ClosedRequest } from './requests.ts'
 
-/** The requests that end with a run: those that it has carried out, and with the cluster itself all others. */
+/**
+ * Returns the requests that end with a run: those that it executed and, if the cluster was deleted, all
+ * others.
+ */
 export const servedBy = (
   { world }: Context,
   cluster: string,
@@ -23,7 +26,7 @@ export const servedBy = (
     return settled === null ? [closed(row, { state: 'withdrawn', message, answer: null })] : []
   })
 
-/** The copies of deleted snapshots are queued for removal in the commit that closes their requests. */
+/** Queues the backups of deleted snapshots for removal, in the commit that closes their requests. */
 export const copyDeletionsOf = (
   context: Context,
   cluster: string,
@@ -38,8 +41,8 @@ export const copyDeletionsOf = (
   )
 
 /**
- * Starts what follows a request: new certificates are read after a rotation, and a deleted snapshot's copy
- * goes.
+ * Starts the follow-up to a closed request: rereads the certificates after a rotation, or removes a deleted
+ * snapshot's backup.
  */
 export const lookAfter = async (context: Context, { cluster, kind, state }: ClosedRequest): Promise<void> => {
   const { roles = {} } = context.world.clusters.get(cluster)?.settled ?? {}
@@ -47,7 +50,7 @@ export const lookAfter = async (context: Context, { cluster, kind, state }: Clos
   if (kind === 'rotate' && state === 'done') await askToLook(context, Object.keys(roles) as HostId[])
 }
 
-/** What people are told of a request that was carried out. */
+/** Returns the event messages for a completed request. */
 export const outcomeOf = (context: Context, request: ClosedRequest): readonly Said[] => {
   const { cluster, kind, state, params } = request
   if (state !== 'done') return []
@@ -58,7 +61,7 @@ export const outcomeOf = (context: Context, request: ClosedRequest): readonly Sa
   return kind === 'restore' ? restored(context, cluster, params.snapshot) : []
 }
 
-/** How much was in the snapshot, and how much is there by the first snapshot after it. */
+/** Reports the number of objects in the restored snapshot and in the first snapshot after the restore. */
 const restored = ({ world }: Context, cluster: string, snapshot: string): readonly Said[] => {
   const row = world.clusters.get(cluster)
   if (row === undefined) return []

@@ -22,10 +22,7 @@ const approve = ({ json }: TestAnswer): Promise<TestAnswer> =>
   post(`forecasts/${String(json['id'])}/approve`, { hash: json['hash'] })
 const until = (state: string): Promise<void> =>
   driveUntil(world.coordinator, world.site, { until: () => runState(world.coordinator) === state })
-/**
- * What each host has begun since the cluster came up, beside the copies of snapshots, which nothing here is
- * about.
- */
+/** Lists the steps that each host has started since the cluster came up, without backup uploads. */
 const ledger = (): string[][] =>
   world.site.hosts.map((host) =>
     host.ledger

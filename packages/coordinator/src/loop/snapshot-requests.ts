@@ -18,7 +18,7 @@ import { restoreFindings, type RestoreOptions } from './restore-findings.ts'
 import { withK3sOf } from './with-k3s-of.ts'
 import { newRequest, refuseActive } from './requests.ts'
 
-/** Stores the request for a snapshot; a plan serves it soon, and no approval is asked for. */
+/** Stores a request for a snapshot. The next round serves it, without approval. */
 export const askSnapshot = (context: Context, cluster: ClusterRow, by: string): Promise<RequestRow> =>
   context.turn(async () => {
     const row = newRequest('snapshot', cluster, { params: { failed: [] }, by, now: context.now() })
@@ -28,10 +28,7 @@ export const askSnapshot = (context: Context, cluster: ClusterRow, by: string): 
     return row
   })
 
-/**
- * Stores the request to delete a snapshot and predicts it; carried out only under an approval of that
- * forecast.
- */
+/** Stores a request to delete a snapshot and creates the plan that must be approved to execute it. */
 export const askSnapshotDeletion = async (
   context: Context,
   cluster: ClusterRow,
@@ -40,7 +37,7 @@ export const askSnapshotDeletion = async (
   await requireQuiet(context, cluster.name)
   return context.turn(() => {
     refuseActive(context, cluster)
-    // The servers of one cluster on etcd each take what is planned for one time.
+    // On etcd, every server takes each scheduled snapshot, so several may have this name.
     const [found, ...others] = held(context, cluster).filter(
       ({ snapshot }) => snapshot.name === about.snapshot,
     )
@@ -52,12 +49,12 @@ export const askSnapshotDeletion = async (
 }
 
 /**
- * What is to be restored: a snapshot by name (null: the newest good one), and names of servers that are off
- * for good.
+ * The options of a restore and who requests it. `snapshot` is null for the newest good one, and `without`
+ * names permanently lost servers.
  */
 export type RestoreAsked = RestoreOptions & { readonly by: string }
 
-/** Stores the request to go back to a snapshot and predicts it, as the next incarnation of the cluster. */
+/** Stores a request to restore a snapshot and creates its plan, as the next incarnation of the cluster. */
 export const askRestore = async (
   context: Context,
   cluster: ClusterRow,
@@ -83,7 +80,7 @@ const requireBackup = ({ world }: Context, backup: Snapshot | undefined): void =
     throw new DroverError('snapshot.unknown', `the backup of snapshot ${backup.name} has just been removed`)
 }
 
-/** The request for a restore, and the cluster as it is while that is carried out. */
+/** A restore request, and the cluster's spec and config while it is executed. */
 type Restore = { readonly target: ClusterRow; readonly asked: Asked<'restore'> }
 
 const restoreInPlace = async (
@@ -118,7 +115,7 @@ const restoreInPlace = async (
   }
 }
 
-/** That the cluster goes on from another server than the one that it began on. */
+/** Returns a note if the restore runs on a server other than the cluster's first server. */
 const otherSeed = ({ world }: Context, { settled }: ClusterRow, seed: HostId): readonly Finding[] => {
   const nameOf = (id: HostId): string => world.hosts.get(id)?.name ?? id
   return seed === settled.seed
@@ -130,7 +127,7 @@ const otherSeed = ({ world }: Context, { settled }: ClusterRow, seed: HostId): r
       ]
 }
 
-/** The id of a server that is away: of one that is connected nobody can say that it is off. */
+/** Returns the id of an offline server. A connected one can't be declared lost. */
 const awayIn = ({ world }: Context, cluster: ClusterRow, name: string): HostId => {
   const host = hostByName(world, name)
   if (host === null || cluster.settled.roles[host.id] !== 'server')

@@ -7,20 +7,23 @@ import { type ParsedSpec, parseSpec } from '../core/spec/parse-spec.ts'
 import { createTurn } from '../turn.ts'
 import type { SpecJobs } from './spec-worker.ts'
 
-/** The code of spec-worker.ts, which the bundler puts in; not defined when the sources run. */
+/** The code of spec-worker.ts, inlined by the bundler. Undefined when running from source. */
 declare const BUNDLED_SPEC_WORKER: string | undefined
 
 /** Keeps large YAML off the event loop. The planner is synchronous, and finds the results in its caches. */
 export type SpecThread = {
-  /** Does what `parseSpec` does, and caches the summaries of the manifests. */
+  /** Like `parseSpec`, and also caches the manifests' summaries. */
   readonly parse: (...input: Parameters<typeof parseSpec>) => Promise<ParsedSpec>
-  /** Caches the files of the add-ons that have many values. */
+  /** Renders and caches the files of add-ons that have many values. */
   readonly renderCharts: (approved: Approved) => Promise<void>
 }
 
-/** Up to so many characters take a few milliseconds in any shape, which is less than starting a thread. */
+/**
+ * Input up to these lengths parses in a few milliseconds whatever its shape, which is faster than starting a
+ * thread.
+ */
 const MAX_INLINE = { spec: 2_048, withCommentsAndFiles: 16_384 }
-/** The thread ends, and frees its memory, when it has had no work for so long. */
+/** The worker exits, and frees its memory, after being idle for this long. */
 const IDLE_MS = 60_000
 
 const startWorker = (): Worker =>
@@ -28,7 +31,9 @@ const startWorker = (): Worker =>
     ? new Worker(BUNDLED_SPEC_WORKER, { eval: true, execArgv: [] })
     : new Worker(new URL('spec-worker.ts', import.meta.url), { execArgv: [] })
 
-/** An anchor can make a short text stand for a long one. */
+/**
+ * Input with a YAML anchor never counts as small, because an anchor can expand a short text into a long one.
+ */
 const isSmall = (spec: string, files: readonly string[]): boolean => {
   const all = [spec, ...files].join('\n')
   if (all.length > MAX_INLINE.withCommentsAndFiles || /&\S/.test(all)) return false

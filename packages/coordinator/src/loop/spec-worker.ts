@@ -6,10 +6,7 @@ import type { Approved } from '../core/planner/addons/part.ts'
 import { checkedManifest, type ManifestSummary } from '../core/spec/manifest-summary.ts'
 import { type ParsedSpec, parseSpec } from '../core/spec/parse-spec.ts'
 
-/**
- * What the thread can do, each with its input and its result. Results include entries for the planner's
- * caches.
- */
+/** The worker's jobs, with their inputs and results. Results include entries for the planner's caches. */
 export type SpecJobs = {
   readonly parse: (input: Parameters<typeof parseSpec>) => {
     readonly parsed: ParsedSpec

@@ -5,13 +5,16 @@ import { type HostRow, readHosts } from '../store/hosts.ts'
 import { hostlessNodes } from '../world/hostless-nodes.ts'
 import { removedHostName } from '../world/removed-host-name.ts'
 
-/** Such a host may have been joined by hand, so its Node isn't Drover's to delete. */
+/**
+ * A host with a k3s that Drover didn't install may have been joined by hand, so Drover must not delete its
+ * Node.
+ */
 const hasOwnK3s = ({ inventory, facts }: HostRow): boolean =>
   (inventory.sections.state?.foreignK3s.length ?? 0) > 0 && (facts?.value.facts.claim ?? null) === null
 
 /**
- * Adds the Nodes that a restore has brought back of hosts that are no longer members, removed hosts included.
- * Nodes of machines that Drover never knew are left alone.
+ * Adds to the planner's input the Nodes that a restore brought back for hosts that are no longer members,
+ * including removed hosts. Nodes of machines that Drover never knew are left alone.
  */
 export const withStaleNodes = async ({ db, world }: Context, input: PlanInput): Promise<PlanInput> => {
   const cluster = world.clusters.get(input.spec.cluster)

@@ -10,7 +10,7 @@ import { hostByName } from '../world/world.ts'
 import { askToLook } from './look-again.ts'
 import { queuedOrders } from './queued-orders.ts'
 
-/** Cancels a run: what runs on a host now ends there, nothing new is sent. */
+/** Cancels a run. Steps already running on hosts finish, and nothing new is sent. */
 export const cancelRun = (context: Context, found: RunRow, by: string): Promise<RunRow> =>
   context.turn(async () => {
     const run = current(context, found)
@@ -26,8 +26,8 @@ export const cancelRun = (context: Context, found: RunRow, by: string): Promise<
   })
 
 /**
- * Pauses a run: what runs on a host now ends there, and nothing new is sent until a person has it go on. It
- * stays the run of its cluster, also over a restart of the coordinator.
+ * Pauses a run. Steps already running on hosts finish, and nothing new is sent until the operator resumes it.
+ * It remains the cluster's open run, even across a coordinator restart.
  */
 export const pauseRun = (context: Context, found: RunRow, by: string): Promise<RunRow> =>
   context.turn(async () => {
@@ -39,7 +39,6 @@ export const pauseRun = (context: Context, found: RunRow, by: string): Promise<R
     return move(context, paused, { orders: taken, said: say('run.paused', { who: by }) })
   })
 
-/** Goes on with a paused run. */
 export const resumeRun = async (context: Context, found: RunRow): Promise<RunRow> => {
   const run = current(context, found)
   if (!isActive(run) && run.state.kind !== 'paused')
@@ -48,8 +47,8 @@ export const resumeRun = async (context: Context, found: RunRow): Promise<RunRow
 }
 
 /**
- * Goes on with a run that asks, failed or was cancelled: what failed may be tried again, waits begin anew.
- * `force` names a host whose pods are deleted in this run from now on, where they hold up a drain.
+ * Continues a run that needs attention, failed or was cancelled: failed steps may be retried and wait timers
+ * restart. `force` names a host whose pods are deleted, for the rest of this run, if they block a drain.
  */
 export const retryRun = (context: Context, found: RunRow, force: string | null = null): Promise<RunRow> =>
   context.turn(async () => {
@@ -69,12 +68,14 @@ export const retryRun = (context: Context, found: RunRow, force: string | null =
       said: force === null ? say('run.resumed', {}) : say('run.resumed.force', { host: force }),
     })
     forgetTrials(context.world.trials, run.cluster)
-    // What held it up may have been mended a moment ago.
+    // The operator may have just fixed the cause, so refresh the hosts' inventories.
     await askToLook(context, Object.keys(cluster.settled.roles) as HostId[])
     return moved
   })
 
-/** The cluster with a host among those whose pods are deleted; throws where it is none of its own. */
+/**
+ * Returns the cluster with a host added to those whose drain is forced. Throws if the host isn't a member.
+ */
 const withForced = ({ world }: Context, cluster: ClusterRow, name: string): ClusterRow => {
   const { roles, forced = [] } = cluster.settled
   const id = hostByName(world, name)?.id
@@ -83,7 +84,7 @@ const withForced = ({ world }: Context, cluster: ClusterRow, name: string): Clus
   return { ...cluster, settled: { ...cluster.settled, forced: [...new Set([...forced, id])] } }
 }
 
-/** The run as it is now; it was looked up before this turn began. */
+/** Returns the run's current row, because the caller looked it up before acquiring the lock. */
 const current = (context: Context, found: RunRow): RunRow => {
   const held = context.world.runs.get(found.cluster)
   return held?.id === found.id ? held : found

@@ -10,8 +10,8 @@ const isReached = (result: Told['results'][number]): boolean =>
   result.outcome === 'open' || result.outcome === 'refused'
 
 /**
- * Takes in what a witness found. It counts only for the very question that is open: of the rules that are on
- * trial now, asked of this witness.
+ * Records a prober's result. It only counts if it answers the open probe that was sent to this prober for the
+ * rules now on trial.
  */
 export const takeTestimony = async (context: Context, witness: Witness, told: Told): Promise<void> => {
   for (const [host, trial] of context.world.trials) {
@@ -34,7 +34,7 @@ export const takeTestimony = async (context: Context, witness: Witness, told: To
   }
 }
 
-/** A port that was not reached is asked for once more: a busy machine drops a connection now and then. */
+/** An unreached port is probed once more, because a busy machine occasionally drops a connection. */
 const answered = (asked: Asked, of: { readonly host: HostId; readonly told: Told }): Asked => {
   const results = of.told.results.filter(
     (result) => result.host === of.host && result.ip === asked.ip && isReached(result),

@@ -15,7 +15,10 @@ const ResultSchema = z.object({ held: HeldSchema })
 
 type Token = { readonly kind: string; readonly revision: number; readonly value: string }
 
-/** A different token of the same revision moves to an unused revision, because snapshots may need it. */
+/**
+ * If a different token is stored under the same revision, it moves to an unused revision, because snapshots
+ * may need it.
+ */
 const rowsFor = async (
   context: Context,
   cluster: string,
@@ -53,8 +56,8 @@ const changesFor = async (context: Context, order: OrderRow): Promise<Changes | 
 }
 
 /**
- * Stores the tokens from an ended `tokens.read` order, or records why there are none. Any other order is
- * ignored, and so is one that this start of the coordinator isn't waiting for.
+ * Stores the tokens from a finished `tokens.read` order, or records why there are none. Other orders are
+ * ignored, as are those that this coordinator process isn't waiting for.
  */
 export const takeTokens = async (context: Context, order: OrderRow): Promise<void> => {
   const { tokenReads } = context.world.recovery

@@ -1,4 +1,4 @@
-/** The text under a key of a JSON object, or null where there is none. */
+/** Returns the string at a key of a JSON object, or null if there is none. */
 export const textIn = (json: unknown, key: string): string | null => {
   const value: unknown =
     typeof json === 'object' && json !== null ? (json as Readonly<Record<string, unknown>>)[key] : null

@@ -35,7 +35,9 @@ const written = async (): Promise<{ server: string; agent: string }> => {
   return { server: await open('server-token'), agent: await open('agent-token') }
 }
 
-/** The server answers the order to read its tokens; without tokens, as its policy denies the step. */
+/**
+ * Has the server answer the `tokens.read` order. With null, it refuses because its policy denies the step.
+ */
 const answerRead = async (tokens: object | null): Promise<void> => {
   const [{ coordinator }, [server]] = [world, world.site.hosts]
   await coordinator.plan()
@@ -55,7 +57,10 @@ const answerRead = async (tokens: object | null): Promise<void> => {
   await step(coordinator, world.site)
 }
 
-/** Takes a backup, does more, and restores the backup. Returns the tokens that the server then has. */
+/**
+ * Takes a database backup, runs `later`, then restores the backup. Returns the tokens that the server then
+ * has.
+ */
 const forget = async (later: () => Promise<void>) => {
   const file = await copyDatabase(world)
   await later()
@@ -63,7 +68,7 @@ const forget = async (later: () => Promise<void>) => {
   await connectSite(world.coordinator, world.site)
   return written()
 }
-/** The server reconnects, with a Drover agent that says this in its greeting. */
+/** Reconnects the server with these facts in its handshake. */
 const greetAs = async (facts: object): Promise<void> => {
   const [server] = world.site.hosts
   const greeting = greetingOf(server.keys, { facts: { ...server.keys.facts, ...facts } })

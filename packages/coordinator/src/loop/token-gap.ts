@@ -14,7 +14,10 @@ import {
 import { tokensHad } from './cluster-tokens.ts'
 import { tokenName } from './order-secret.ts'
 
-/** Checks that have passed, so that a round of the loop doesn't read the database. Secrets are never lost. */
+/**
+ * Caches the checks that passed, so that a round doesn't read the database. Stored secrets are never lost, so
+ * they stay valid.
+ */
 const passedFor = onceFor((_cluster: ClusterRow) => new Set<string>())
 
 const passes = async (cluster: ClusterRow, key: string, check: () => Promise<boolean>): Promise<boolean> => {
@@ -45,8 +48,8 @@ const hasServerToken = async (context: Context, cluster: string, print: string):
 }
 
 /**
- * Revisions can match while the tokens differ: the backup may be of an earlier cluster of this name. A
- * server's newest snapshot has the print of its token, with Drover agents of every version.
+ * Revisions can match while the tokens differ, because the database backup may be of an earlier cluster with
+ * this name. A server's newest snapshot carries its token's fingerprint, with Drover agents of every version.
  */
 const opensSnapshot = async (
   context: Context,
@@ -90,7 +93,10 @@ export const findTokenGap = async (context: Context, cluster: ClusterRow): Promi
   return refusingHost(context, cluster.name) ?? null
 }
 
-/** Explains a gap on `host`, and what keeps the coordinator from closing it. */
+/**
+ * Builds the message for a host that uses a token that the coordinator lacks, with the reason why it can't be
+ * read yet.
+ */
 export const explainTokenGap = ({ world }: Context, named: Named, host: string): Said => {
   const about = { host, cluster: named.name }
   const outdated = serverToUpdate(tokenHolders(world, named))

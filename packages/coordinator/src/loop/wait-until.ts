@@ -3,7 +3,10 @@ import type { Context } from '../context.ts'
 
 const EVERY = 100
 
-/** Looks every 100 ms, for as long as somebody who asked something is let wait; gives whether it came true. */
+/**
+ * Polls a condition every 100 ms, up to the time that a request may wait for hosts. Returns whether it became
+ * true.
+ */
 export const waitUntil = async (
   { patienceMs }: Pick<Context, 'patienceMs'>,
   isTrue: () => boolean,

@@ -4,13 +4,16 @@ import { judgeTrial } from '../core/planner/firewall/judge-trial.ts'
 import { nameOf } from '../world/name-of.ts'
 import { isPending, type Trial } from '../world/trial.ts'
 
-/** A witness as people know it. */
+/** Returns a prober's display name. */
 export const witnessName = ({ world }: Context, witness: Witness): string => {
   if (witness === 'coordinator') return 'the coordinator'
   return witness === 'operator' ? 'the drover command' : nameOf(world, witness)
 }
 
-/** Judges a trial once nobody's answer is waited for any more, and says what came out; keeps it as it is then. */
+/**
+ * Evaluates a firewall trial once no probe is pending, stores the verdict and emits it as an event. Returns
+ * the trial unchanged while it is undecided.
+ */
 export const weighTrial = async (context: Context, host: HostId, trial: Trial): Promise<Trial> => {
   const entries = [...trial.asked]
   if (trial.witnessed || trial.doubt !== null || entries.some(([, asked]) => isPending(asked, context.now())))

@@ -12,7 +12,7 @@ import { finding } from '../core/planner/findings/finding.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import { settleNow } from './make-forecast.ts'
 
-/** A cluster as it is with another k3s. */
+/** A cluster's spec and resolved config for another k3s version. */
 export type OtherK3s = {
   readonly spec: ClusterSpec
   readonly settled: Settled
@@ -20,8 +20,8 @@ export type OtherK3s = {
 }
 
 /**
- * A cluster with the k3s that took one of its snapshots: hashes and images of the present one belong to that,
- * and a word such as `stable` no longer says which it is.
+ * Returns the cluster's spec and config with the k3s version that took a snapshot. Pinned hashes, images and
+ * an alias such as `stable` are dropped, because they describe the current version.
  */
 export const withK3sOf = async (
   context: Context,

@@ -62,7 +62,7 @@ const probesTo = (host: ScriptedHost): readonly { from: string; targets: { ip: s
     .filter(({ t }) => t === 'probe')
     .map(({ body }) => body as never)
 const isStaged = (host: ScriptedHost): boolean => host.facts.firewall.staged !== null
-/** The host that tries the rules first; which agent that is follows from their keys. */
+/** Returns the host that tries the rules first. Which agent node that is depends on the hosts' keys. */
 const canary = async (): Promise<ScriptedHost> => {
   await until(() => all().some(isStaged))
   const [first, ...more] = all().filter(isStaged)

@@ -4,9 +4,9 @@ import { readSetting, type Setting } from './settings.ts'
 
 const KEY = 'api-level'
 
-/** The installation's API level for requests that name none. Migration 0008 stores the first one. */
+/** Reads the API level for requests that don't specify one. Migration 0008 stores the initial value. */
 export const readDefaultApiLevel = async (db: Db): Promise<number> =>
   (await readSetting<number>(db, KEY)) ?? API_LEVEL
 
-/** The setting to commit for another default. */
+/** Builds the setting that changes the default API level. */
 export const defaultApiLevel = (level: number): Setting => ({ key: KEY, value: level })

@@ -3,27 +3,26 @@ import type { Db } from './db.ts'
 import type { Schema } from './schema.ts'
 
 /**
- * A stored API token: SHA-256 of its secret, its role and owner; `cluster`: the only one that it is for, or
- * null; `created_by`: null where root made it on the coordinator; `api_level`: its own default level, if any;
- * `rotated_from`: the token that it is a twin of.
+ * A stored API token: the SHA-256 of its secret, its role and its owner. `cluster` restricts it to one
+ * cluster, `created_by` is null if root created it on the coordinator, `api_level` is its own default level,
+ * and `rotated_from` is the token that it was rotated from.
  */
 export type ApiTokenRow = Schema['api_token']
 
 type Optional = 'cluster' | 'created_by' | 'api_level' | 'rotated_from'
 
-/** A new one; it is for all clusters unless it says otherwise. */
+/** An API token to insert. It is valid for all clusters unless `cluster` is set. */
 export type NewApiToken = Omit<ApiTokenRow, Optional> & Partial<Pick<ApiTokenRow, Optional>>
 
 /** True for a token that is neither revoked nor expired. */
 export const isValidToken = (row: ApiTokenRow, now: Time): boolean =>
   row.revoked_at === null && row.expires_at > now
 
-/** Stores a new API token. */
 export const insertApiToken = async (db: Db, row: NewApiToken): Promise<void> => {
   await db.insertInto('api_token').values(row).execute()
 }
 
-/** Stores an API token as it is from now on. */
+/** Inserts an API token, or updates its revocation time and API level. */
 export const writeApiToken = async (db: Db, row: ApiTokenRow): Promise<void> => {
   await db
     .insertInto('api_token')
@@ -32,7 +31,10 @@ export const writeApiToken = async (db: Db, row: ApiTokenRow): Promise<void> => 
     .execute()
 }
 
-/** One API token by id, or null; read at every request, so that a revocation holds at once. */
+/**
+ * Reads an API token by id, or null. It is read on every request, so that a revocation takes effect
+ * immediately.
+ */
 export const readApiToken = async (db: Db, id: string): Promise<ApiTokenRow | null> =>
   (await db.selectFrom('api_token').selectAll().where('id', '=', id).executeTakeFirst()) ?? null
 
@@ -40,20 +42,23 @@ export const readApiToken = async (db: Db, id: string): Promise<ApiTokenRow | nu
 export const readApiTokens = (db: Db): Promise<ApiTokenRow[]> =>
   db.selectFrom('api_token').selectAll().orderBy('created_at', 'desc').execute()
 
-/** Who is asking: the owner of a token, its role, and the only cluster that it is for (null: all). */
+/**
+ * The authenticated caller: the token's owner, its role, and the cluster that it is restricted to (null for
+ * all).
+ */
 export type Principal = {
   readonly name: string
   readonly role: ApiRole
   readonly cluster: string | null
-  /** The token; null for whoever needs none. */
+  /** Null for callers that need no token. */
   readonly token: ApiTokenRow | null
-  /** Where it is the web page that asks, with the token of whoever opened it. */
+  /** Set if the caller is the web page, which acts with the token of the user who opened it. */
   readonly session?: Schema['session']
 }
 
 /**
- * Whether an owner still has a live token that may make join tokens: without one, those made before are
- * refused too.
+ * Whether an owner still has a valid API token that may create join tokens. Without one, their earlier join
+ * tokens are refused too.
  */
 export const hasAuthority = async (db: Db, owner: string, now: Time): Promise<boolean> => {
   const query = db

@@ -7,7 +7,7 @@ export const readArtifacts = async (db: Db): Promise<Artifact[]> =>
     ({ added_at, ...row }) => ({ ...row, addedAt: added_at }),
   )
 
-/** Forgets an artifact; false where there was none. */
+/** Deletes an artifact's row. Returns false if there was none. */
 export const deleteArtifact = async (db: Db, sha256: string): Promise<boolean> =>
   (await db.deleteFrom('artifact').where('sha256', '=', sha256).executeTakeFirst()).numDeletedRows === 1n
 

@@ -5,10 +5,12 @@ import type { Db } from './db.ts'
 import type { Schema } from './schema.ts'
 import { transact } from './transact.ts'
 
-/** A line before it has its place in the chain. */
+/** An audit entry before it is added to the hash chain. */
 export type NewAuditEntry = Omit<AuditEntry, 'seq' | 'before' | 'digest'>
 
-/** The newest line's number and digest; 0 and nothing where there is none. */
+/**
+ * Reads the newest audit entry's sequence number and digest, or 0 and an empty digest if the log is empty.
+ */
 export const readAuditHead = async (db: Db): Promise<Pick<AuditEntry, 'seq' | 'digest'>> =>
   (await db
     .selectFrom('audit')
@@ -17,7 +19,7 @@ export const readAuditHead = async (db: Db): Promise<Pick<AuditEntry, 'seq' | 'd
     .limit(1)
     .executeTakeFirst()) ?? { seq: 0, digest: '' }
 
-/** Appends a line, in a commit of its own; resolves with its number. */
+/** Appends an audit entry in its own transaction and returns its sequence number. */
 export const appendAudit = (db: Db, line: NewAuditEntry): Promise<number> =>
   transact(db, async (trx) => {
     const head = await readAuditHead(trx)
@@ -29,7 +31,10 @@ export const appendAudit = (db: Db, line: NewAuditEntry): Promise<number> =>
     return entry.seq
   })
 
-/** Lines after a number, oldest first, beginning with the first one from a time on: none is left out between. */
+/**
+ * Reads the audit entries after a sequence number, oldest first and without gaps, starting at the first one
+ * at or after `since`.
+ */
 export const readAudit = async (
   db: Db,
   { after, since, limit }: { readonly after: number; readonly since: Time; readonly limit: number },
@@ -42,7 +47,7 @@ export const readAudit = async (
     .execute()
 }
 
-/** Of which cluster and host; null: of any. */
+/** A filter for the audit log. A null cluster or host matches any. */
 export type LogWanted = {
   readonly before: number
   readonly cluster: string | null
@@ -50,14 +55,17 @@ export type LogWanted = {
   readonly limit: number
 }
 
-/** Leaves out the lines of earlier clusters of this name. A cluster's first plan is older than the cluster. */
+/**
+ * Excludes the entries of earlier clusters with this name. A cluster's first plan predates the cluster, so it
+ * is matched by plan.
+ */
 const isOwnLine = (by: ExpressionBuilder<Schema, 'audit'>, cluster: string): Expression<SqlBool> =>
   by.or([
     by('seq', '>=', firstLineOf(cluster, 'first_audit')),
     by('plan', 'in', by.selectFrom('forecast').select('id').where('cluster_uid', '=', latestUid(cluster))),
   ])
 
-/** One line for each request, newest first: how it ended or, where that isn't known, that it was asked for. */
+/** Reads one audit entry per API request, newest first: its outcome or, if none was recorded, its start. */
 export const readDeeds = (db: Db, { before, cluster, host, limit }: LogWanted): Promise<AuditEntry[]> =>
   db
     .selectFrom('audit')
@@ -74,7 +82,7 @@ export const readDeeds = (db: Db, { before, cluster, host, limit }: LogWanted): 
     .limit(limit)
     .execute()
 
-/** Lets go of some of the oldest lines, but never of the last one from before that time. */
+/** Deletes up to `max` of the oldest audit entries, but always keeps the last one from before the cutoff. */
 export const forgetAudit = async (db: Db, before: Time, most: number): Promise<number> => {
   const oldest = await db
     .selectFrom('audit')

@@ -17,42 +17,42 @@ import { replaceSecret, type SecretRow, writeSecret } from './secrets.ts'
 import { type Fence, type Setting, writeFence, writeSetting } from './settings.ts'
 import { type ClusterWaits, writeWaits } from './waits.ts'
 
-/** What can be changed, each row whole as it is from now on. */
+/** The row type for each kind of change. Each row is the complete new value. */
 export type Rows = {
-  /** One use less of a join token; where none is left, or it is no longer good, nothing is changed. */
+  /** Spends one use of a join token. If it is used up or no longer valid, the whole commit fails. */
   readonly tokenUses: JoinTokenUse
-  /** Approvals of forecasts; where one was approved before nothing is changed. */
+  /** Plan approvals. If a plan was already approved, the whole commit fails. */
   readonly approvals: Approval
   readonly discards: Discard
   readonly settings: Setting
-  /** A secret that is there already stays. */
+  /** An existing secret is never overwritten. */
   readonly secrets: SecretRow
   readonly replacedSecrets: SecretRow
-  /** A host that is revoked leaves the world. */
+  /** A revoked host is removed from the in-memory state. */
   readonly hosts: HostRow
   readonly clusters: ClusterRow
   readonly runs: RunRow
   readonly fences: Fence
   readonly orders: OrderRow
-  /** How orders ended that a host gave itself. */
+  /** Results of the jobs that hosts ran on their own schedule. */
   readonly firings: OrderRow
   readonly requests: RequestRow
   readonly waits: ClusterWaits
-  /** Copies of snapshots that are here, whole. */
+  /** Complete snapshot backups. */
   readonly copies: KnownCopy
   readonly deletedCopies: CopyPlace
   readonly deletedEarlierCopies: EarlierCopy
   readonly apiTokens: ApiTokenRow
-  /** Clusters that are forgotten, by name. */
+  /** The names of clusters to delete. */
   readonly deletedClusters: string
 }
 
-/** Rows by noun, and what is told of it all. */
+/** The rows to write, by kind, and the events to emit with them. */
 export type Changes = { readonly [N in keyof Rows]?: readonly Rows[N][] } & {
   readonly events?: readonly NewEvent[]
 }
 
-/** Nouns are written in this order, and their rows in the order that they are given in. */
+/** Kinds are written in this order, and their rows in the order given. */
 const WRITERS: { readonly [N in keyof Rows]: (trx: Db, row: Rows[N]) => Promise<void> } = {
   tokenUses: spendJoinToken,
   approvals: approveForecast,
@@ -80,7 +80,7 @@ const write = async <N extends keyof Rows>(trx: Db, noun: N, rows: readonly Rows
   for (const row of rows) await WRITERS[noun](trx, row)
 }
 
-/** Writes changes, inside a transaction; returns the events with their numbers. */
+/** Writes changes inside a transaction, and returns the events with their sequence numbers. */
 export const writeChanges = async (trx: Db, changes: Changes): Promise<readonly Event[]> => {
   for (const noun of NOUNS) await write(trx, noun, changes[noun] ?? [])
   const events: Event[] = []

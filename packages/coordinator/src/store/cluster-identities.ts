@@ -2,11 +2,11 @@ import type { Time } from '@drover/protocol'
 import { type RawBuilder, sql } from 'kysely'
 import type { Db } from './db.ts'
 
-/** A cluster that exists or has existed. Several can have had one name, one after the other. */
+/** A cluster that exists or has existed. Several clusters may have used the same name, one after another. */
 export type ClusterIdentity = {
   readonly uid: string
   readonly name: string
-  /** Null while it exists. */
+  /** Null while the cluster exists. */
   readonly deletedAt: Time | null
 }
 
@@ -21,21 +21,29 @@ export const readIdentities = (db: Db): Promise<ClusterIdentity[]> =>
 const ofLatest = <T>(column: string, name: unknown): RawBuilder<T> =>
   sql<T>`(SELECT ${sql.ref(column)} FROM cluster_identity WHERE name = ${name} ORDER BY seq DESC LIMIT 1)`
 
-/** The UID of the cluster that has this name, or had it last. */
+/** SQL for the UID of the cluster that has this name, or had it last. */
 export const latestUid = (name: string): RawBuilder<string> => ofLatest('uid', name)
 
-/** The number of the first event or audit line of the cluster that has this name, or had it last. */
+/**
+ * SQL for the sequence number of the first event or audit entry of the cluster that has this name, or had it
+ * last.
+ */
 export const firstLineOf = (name: string, column: 'first_event' | 'first_audit'): RawBuilder<number> =>
   sql<number>`coalesce(${ofLatest(column, name)}, 0)`
 
 /** The tables whose rows belong to one cluster by its UID. */
 export type OwnedTable = 'forecast' | 'run' | 'orders' | 'request' | 'api_token' | 'join_token'
 
-/** A condition that holds unless the row is of a deleted cluster whose name another cluster has taken since. */
+/**
+ * A SQL condition that is true unless the row belongs to a deleted cluster whose name has since been reused.
+ */
 export const isOfLatest = (table: OwnedTable): RawBuilder<boolean> =>
   sql<boolean>`coalesce(${sql.ref(`${table}.cluster_uid`)} = ${ofLatest('uid', sql.ref(`${table}.cluster`))}, TRUE)`
 
-/** The name of a row's cluster; null if there is no such row, or if it is of an earlier cluster of that name. */
+/**
+ * Reads the name of a row's cluster. Returns null if the row doesn't exist or belongs to an earlier cluster
+ * with that name.
+ */
 export const readOwner = async (
   db: Db,
   table: OwnedTable,
@@ -52,8 +60,8 @@ const nextLine = (table: 'event' | 'audit'): RawBuilder<number> =>
   sql<number>`(SELECT coalesce(max(seq), 0) + 1 FROM ${sql.table(table)})`
 
 /**
- * Records a cluster the first time that it is stored. It takes over the plans and tokens that were made for
- * its name in advance, and no token of a predecessor stays valid.
+ * Records a cluster the first time that it is stored. It takes over the plans and tokens created for its name
+ * in advance, and any API tokens of a predecessor are revoked.
  */
 export const beginIdentity = async (
   db: Db,

@@ -4,25 +4,24 @@ import type { Db } from './db.ts'
 import { DOCUMENTS, JSON_VERSION, readJson } from './json/index.ts'
 import { secretId, SNAPSHOT_KEY } from './secrets.ts'
 
-/** What is stored of a cluster: the approved spec and the settled choices. */
+/** A stored cluster, with its approved spec and resolved config. */
 export type ClusterRow = {
   readonly name: string
-  /** Tells it from other clusters that had or will have its name. It is never sent to hosts or clients. */
+  /** Distinguishes the cluster from others with the same name. It is never sent to hosts or clients. */
   readonly uid: string
-  /** Of the spec, as people see it. */
+  /** The spec revision that users see. */
   readonly revision: number
-  /** Rises with every approval, also of a plan that leaves the spec as it is. */
+  /** Incremented by every approval, including those that leave the spec unchanged. */
   readonly generation: number
   readonly spec: ClusterSpec
   readonly settled: Settled
   readonly createdAt: Time
 }
 
-/** What a plan records of the cluster that it is made from. Approval compares it with the current one. */
+/** Returns the cluster version that a plan records as its base. Approval compares it with the current one. */
 export const baseOf = (cluster: Pick<ClusterRow, 'uid' | 'generation'> | undefined): string =>
   cluster === undefined ? 'none' : `${cluster.uid}/${String(cluster.generation)}`
 
-/** All clusters. */
 export const readClusters = async (db: Db): Promise<ClusterRow[]> =>
   (await db.selectFrom('cluster').selectAll().execute()).map((row) => {
     const ref = { table: 'cluster', id: row.name, version: row.json_version }
@@ -37,7 +36,7 @@ export const readClusters = async (db: Db): Promise<ClusterRow[]> =>
     }
   })
 
-/** Stores a cluster whole. */
+/** Inserts or replaces a cluster. */
 export const writeCluster = async (db: Db, row: ClusterRow): Promise<void> => {
   const columns = {
     name: row.name,
@@ -58,8 +57,8 @@ export const writeCluster = async (db: Db, row: ClusterRow): Promise<void> => {
 }
 
 /**
- * Removes a deleted cluster; its forecasts, runs and orders stay as history, and the key of copies, which
- * stay too.
+ * Removes a deleted cluster. Its plans, runs and orders stay as history, and its backup key stays because its
+ * backups do.
  */
 export const deleteCluster = async (db: Db, name: string): Promise<void> => {
   await endIdentity(db, name)

@@ -3,21 +3,23 @@ import type { CopyWord, KnownCopy } from '../core/copies/choose-copies.ts'
 import type { Db } from './db.ts'
 
 /**
- * A whole copy as it lies in its store: what it is of and since when it is there. Copies that an older
- * release stored have no UID until they are assigned.
+ * A complete backup in the backup store, with its snapshot and when it arrived. Backups stored by an older
+ * release have no UID until they are assigned one.
  */
 export type CopyFile = Pick<KnownCopy, 'snapshot' | 'since'> & { readonly uid?: string }
 
-/** A copy of a deleted cluster whose name another cluster has taken since. */
+/** A backup of a deleted cluster whose name has since been reused. */
 export type EarlierCopy = KnownCopy & { readonly uid: string }
 
-/** What a copy is known by in memory. */
+/** Returns a backup's key in the in-memory maps. */
 export const copyKey = (cluster: string, name: string): string => `${cluster}/${name}`
 
-/** A copy by its place. */
+/** Identifies a backup by its cluster and snapshot name. */
 export type CopyPlace = { readonly cluster: string; readonly name: string }
 
-/** Stores who brought a copy; the file itself is there already. */
+/**
+ * Stores which host uploaded a backup, and its provenance. The file itself is already in the backup store.
+ */
 export const writeCopy = async (db: Db, { snapshot, from, word }: KnownCopy): Promise<void> => {
   const { cluster, name, sha256 } = snapshot
   const columns = { sha256, host_id: from, word }
@@ -28,12 +30,12 @@ export const writeCopy = async (db: Db, { snapshot, from, word }: KnownCopy): Pr
     .execute()
 }
 
-/** Forgets a copy that is gone. */
+/** Deletes the row of a removed backup. */
 export const deleteCopy = async (db: Db, { cluster, name }: CopyPlace): Promise<void> => {
   await db.deleteFrom('copy').where('cluster', '=', cluster).where('name', '=', name).execute()
 }
 
-/** Forgets the origin of an earlier cluster's copy, unless the row is already of another snapshot. */
+/** Deletes the row of an earlier cluster's backup, unless it now describes another snapshot. */
 export const deleteEarlierCopy = async (db: Db, { snapshot }: EarlierCopy): Promise<void> => {
   const { cluster, name, sha256 } = snapshot
   await db
@@ -45,8 +47,8 @@ export const deleteEarlierCopy = async (db: Db, { snapshot }: EarlierCopy): Prom
 }
 
 /**
- * The copies of these files, each with its origin; of one that nobody stored only its name says whether it
- * was asked for.
+ * Adds the stored uploader and provenance to each backup file. For a file without a row, the provenance is
+ * inferred from its name.
  */
 export const readCopies = async (
   db: Db,

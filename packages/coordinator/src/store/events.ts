@@ -6,7 +6,7 @@ import type { Db } from './db.ts'
 import { DOCUMENTS, JSON_VERSION, readJson } from './json/index.ts'
 import type { Schema } from './schema.ts'
 
-/** What happened, before it has a number. */
+/** An event before it is stored and gets its sequence number. */
 export type NewEvent = {
   readonly at: Time
   readonly cluster?: string | null
@@ -22,7 +22,7 @@ const fromRow = ({ said, json_version, ...row }: Selectable<Schema['event']>): E
   said: readJson(DOCUMENTS.message, said, { table: 'event', id: row.seq, version: json_version }),
 })
 
-/** Appends an event and returns it with its number. */
+/** Appends an event and returns it with its sequence number. */
 export const appendEvent = async (db: Db, event: NewEvent): Promise<Event> => {
   const row = {
     at: event.at,
@@ -43,11 +43,14 @@ export const appendEvent = async (db: Db, event: NewEvent): Promise<Event> => {
   return { seq, ...row, said: event.said }
 }
 
-/** The number of the first event of the cluster with this name; those before are of its predecessors. */
+/**
+ * Reads the sequence number of the first event of the cluster with this name. Earlier events belong to its
+ * predecessors.
+ */
 export const readFirstEvent = async (db: Db, cluster: string): Promise<number> =>
   (await db.selectNoFrom(firstLineOf(cluster, 'first_event').as('seq')).executeTakeFirstOrThrow()).seq
 
-/** Events after `seq`, oldest first, at most `limit`. */
+/** Reads up to `limit` events after a sequence number, oldest first. */
 export const readEvents = async (db: Db, after: number, limit: number): Promise<Event[]> => {
   const rows = await db
     .selectFrom('event')
@@ -59,7 +62,7 @@ export const readEvents = async (db: Db, after: number, limit: number): Promise<
   return rows.map(fromRow)
 }
 
-/** The number of the newest event, 0 where there is none. */
+/** Reads the newest event's sequence number, or 0 if there is none. */
 export const lastEvent = async (db: Db): Promise<number> =>
   (
     await db
@@ -68,7 +71,10 @@ export const lastEvent = async (db: Db): Promise<number> =>
       .executeTakeFirst()
   )?.seq ?? 0
 
-/** Events before a number, newest first; those of a cluster are also those of its `members`, by name. */
+/**
+ * Reads the events before a sequence number, newest first. A cluster filter also matches the events of the
+ * hosts named in `members`.
+ */
 export const readEventsBack = async (
   db: Db,
   { before, cluster, host, limit }: LogWanted,

@@ -2,17 +2,20 @@ import * as z from 'zod'
 import { type Time, TimeSchema } from '@drover/protocol'
 import type { OrderRow } from './orders.ts'
 
-/** How a host's own order ended: the little that people see of it, since a site has tens of thousands. */
+/**
+ * The result of a job that a host ran on its own schedule. It holds only the displayed fields, because an
+ * installation has tens of thousands.
+ */
 export type Firing = Pick<OrderRow, 'id' | 'cluster' | 'attempt' | 'createdAt'> & {
   readonly state: 'done' | 'failed' | 'refused'
   readonly message: string | null
-  /** When its snapshot was taken, else when the end was stored. */
+  /** When the job's snapshot was taken, or else when its result was stored. */
   readonly endedAt: Time | null
 }
 
 const TakenSchema = z.object({ at: TimeSchema })
 
-/** The end that an order says; null of one that has not ended. */
+/** Converts an order row to a scheduled job's result, or null if it hasn't ended. */
 export const firingOf = ({
   id,
   cluster,

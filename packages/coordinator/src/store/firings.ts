@@ -3,18 +3,17 @@ import type { Db } from './db.ts'
 import { type Firing, firingOf } from './firing.ts'
 import { fromOrderRow, type OrderRow, writeOrder } from './orders.ts'
 
-/** So many ends of a host's own orders are kept, of each host by itself. */
+/** How many scheduled job results are stored per host. */
 const KEEP = 200
-/** So many of a host's snapshots on schedule are known without asking the database. */
+/** How many of a host's scheduled snapshot results are kept in memory. */
 export const KNOWN_FIRINGS = 40
 
 /**
- * What begins so, as a range that the index of ids knows: from the first text, up to the second. Ids are
- * ASCII.
+ * Returns the half-open id range that matches a prefix, so that the query can use the index. Ids are ASCII.
  */
 const rangeOf = (start: string): readonly [string, string] => [start, `${start}~`]
 
-/** Stores how an order that a host gave itself has ended, and lets go of that host's oldest ones. */
+/** Stores a scheduled job's result and deletes that host's oldest ones. */
 export const insertFiring = async (db: Db, row: OrderRow): Promise<void> => {
   await writeOrder(db, row)
   const [from, to] = rangeOf(`${row.host}/`)
@@ -34,7 +33,7 @@ export const insertFiring = async (db: Db, row: OrderRow): Promise<void> => {
     .execute()
 }
 
-/** The ends of a host's snapshots on schedule, the newest planned time first and of each the last try first. */
+/** Reads a host's scheduled snapshot results, by scheduled time and then by attempt, newest first. */
 export const readFirings = async (db: Db, host: HostId): Promise<Firing[]> =>
   (
     await db

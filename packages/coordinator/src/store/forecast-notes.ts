@@ -2,23 +2,23 @@ import type { SpecText } from '@drover/protocol'
 import type { Db } from './db.ts'
 import { DOCUMENTS, JSON_VERSION, readJson } from './json/index.ts'
 
-/** A spec as somebody sent it. */
+/** A spec's text and files as the user submitted them. */
 export type Written = Pick<SpecText, 'text' | 'files'>
 
-/** What is known of a plan beside its bytes. */
+/** A plan's metadata: the submitted spec, and who discarded the plan. */
 export type ForecastNote = { readonly written: Written | null; readonly discardedBy: string | null }
 
-/** Keeps the spec of a plan as it was written, comments and all. */
+/** Stores a plan's spec as it was submitted, including comments. */
 export const writeSpecText = async (db: Db, id: string, written: Written): Promise<void> =>
   void (await db
     .insertInto('forecast_note')
     .values({ id, spec: JSON.stringify(written), json_version: JSON_VERSION })
     .execute())
 
-/** Who throws a plan away, by its id. */
+/** The id of a plan to discard, and who discards it. */
 export type Discard = { readonly id: string; readonly by: string }
 
-/** From now on nobody has to approve it, and nobody can. */
+/** Marks a plan as discarded, so that it is no longer pending and can't be approved. */
 export const discardForecast = async (db: Db, { id, by }: Discard): Promise<void> => {
   await db.updateTable('forecast').set({ quiet: 1 }).where('id', '=', id).execute()
   await db
@@ -28,7 +28,6 @@ export const discardForecast = async (db: Db, { id, by }: Discard): Promise<void
     .execute()
 }
 
-/** See {@link ForecastNote}. */
 export const readNote = async (db: Db, id: string): Promise<ForecastNote> => {
   const {
     spec = null,

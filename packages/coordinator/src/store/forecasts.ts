@@ -7,18 +7,18 @@ import type { Db } from './db.ts'
 import { DOCUMENTS, JSON_VERSION, readJson, rowError, type RowRef } from './json/index.ts'
 import type { Schema } from './schema.ts'
 
-/** A stored forecast: its exact bytes and their SHA-256. */
+/** A stored plan, with its exact bytes and their SHA-256. */
 export type ForecastRow = Omit<Schema['forecast'], 'base_revision' | 'json_version'> & {
-  /** Absent in a row that isn't stored yet, which has the present version. */
+  /** Omitted in a row that isn't stored yet, which has the current version. */
   readonly json_version?: number
-  /** The revision of its cluster that it was made from; null: none was recorded. */
+  /** The cluster version that the plan was made from, or null if none was recorded. */
   readonly base: string | null
 }
 
-/** Forecasts say the same for each host: packed they take a fifth, and those of many hosts less. */
+/** Plans repeat the same content for each host, so gzip shrinks them to a fifth, and large ones further. */
 const PACKED_FROM = 1_000
 
-/** The order in which they were made: two may have the same time, and a clock may be set back. */
+/** Orders plans by insertion, because two may have the same timestamp and the clock may be set back. */
 const MADE = sql`forecast.rowid`
 
 const pack = ({ base, bytes, ...row }: ForecastRow): Schema['forecast'] => ({
@@ -34,7 +34,7 @@ const refOf = ({ id, json_version = JSON_VERSION }: Pick<ForecastRow, 'id' | 'js
   version: json_version,
 })
 
-/** A forecast is JSON, which never begins as gzip does. */
+/** Detects gzip by its first byte, which JSON never starts with. */
 const unpack = (stored: Schema['forecast'] | undefined): ForecastRow | null => {
   if (stored === undefined) return null
   const { base_revision: base, bytes, ...row } = stored
@@ -45,33 +45,30 @@ const unpack = (stored: Schema['forecast'] | undefined): ForecastRow | null => {
   }
 }
 
-/** The plan that a row holds, upgraded and validated. The row's bytes stay as they are. */
+/** Parses, upgrades and validates the plan in a row. The row's bytes are left unchanged. */
 export const readPlan = (row: ForecastRow): Forecast =>
   readJson(DOCUMENTS.plan, row.bytes.toString('utf8'), refOf(row))
 
-/** Stores a forecast. */
 export const insertForecast = async (db: Db, row: ForecastRow): Promise<void> => {
   await db.insertInto('forecast').values(pack(row)).execute()
 }
 
-/** One forecast, or null. */
 export const readForecast = async (db: Db, id: string): Promise<ForecastRow | null> =>
   unpack(await db.selectFrom('forecast').selectAll().where('id', '=', id).executeTakeFirst())
 
-/** The hash of a forecast's bytes, or null. */
+/** Reads the hash of a plan's bytes, or null if there is no such plan. */
 export const readForecastHash = async (db: Db, id: string): Promise<string | null> =>
   (await db.selectFrom('forecast').select('hash').where('id', '=', id).executeTakeFirst())?.hash ?? null
 
-/** How many steps a forecast has. */
 export const stepsIn = ({ phases }: Pick<Forecast, 'phases'>): number =>
   phases.reduce((sum, { lines }) => sum + lines.length, 0)
 
 /**
- * Forecasts that wait for approval, by name of their cluster: of each cluster that is there (or of one) the
- * newest forecast, unless that was approved, is out of date or would change nothing.
+ * Reads the ids of the plans awaiting approval, by cluster name, for all existing clusters or only one. That
+ * is each cluster's newest plan, unless it is approved, out of date or changes nothing.
  */
 export const readPendingForecasts = async (db: Db, only?: string): Promise<ReadonlyMap<string, string>> => {
-  // Both are in an index: the forecasts themselves, which may be large, are not read.
+  // These columns are all indexed, so the plans themselves, which may be large, aren't read.
   const rows = await db
     .selectFrom('cluster')
     .select((by) => {
@@ -101,14 +98,14 @@ export const readPendingForecasts = async (db: Db, only?: string): Promise<Reado
   )
 }
 
-/** The run that an approved forecast became, or null. */
+/** Reads the id of the run that an approved plan started, or null. */
 export const readRunOfForecast = async (db: Db, id: string): Promise<string | null> =>
   (await db.selectFrom('run').select('id').where('forecast_id', '=', id).executeTakeFirst())?.id ?? null
 
-/** Who approved a forecast, by its id, and when. */
+/** A plan's id, who approved it and when. */
 export type Approval = { readonly id: string; readonly by: string; readonly at: number }
 
-/** Marks a forecast approved; throws resource.conflict where it was approved before. */
+/** Marks a plan as approved. Throws `resource.conflict` if it already is. */
 export const approveForecast = async (db: Db, approval: Approval): Promise<void> => {
   const result = await db
     .updateTable('forecast')
@@ -120,17 +117,17 @@ export const approveForecast = async (db: Db, approval: Approval): Promise<void>
     throw new DroverError('resource.conflict', 'this plan has already been approved')
 }
 
-/** Which plans: of one cluster or of all, only approved ones, only from before a time, how many. */
+/** Filters plans by cluster (null for all), approval and time, with a limit. */
 export type ForecastsWanted = {
   readonly cluster: string | null
-  /** Which cluster of that name; by default the one that has it, or had it last. */
+  /** Selects among clusters with that name. Defaults to the one that has the name, or had it last. */
   readonly uid?: string | null | undefined
   readonly isApproved: boolean
   readonly before?: number
   readonly limit: number
 }
 
-/** Their ids, newest first; approved ones by the time of that. */
+/** Reads the ids of matching plans, newest first. Approved plans are ordered by approval time. */
 export const readForecastIds = async (db: Db, wanted: ForecastsWanted): Promise<readonly string[]> => {
   const { cluster, uid = null, isApproved, before = Number.MAX_SAFE_INTEGER, limit } = wanted
   const time = isApproved ? 'approved_at' : 'created_at'

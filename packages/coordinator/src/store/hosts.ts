@@ -3,14 +3,13 @@ import type { Db } from './db.ts'
 import { DOCUMENTS, JSON_VERSION, readJson, type RowRef } from './json/index.ts'
 import type { Schema } from './schema.ts'
 
-/** Hashes that tell one machine from another. */
+/** Hashed hardware identifiers that distinguish one machine from another. */
 export type MachineHashes = {
   readonly machineId: string | null
   readonly productUuid: string | null
   readonly macs: string | null
 }
 
-/** What is stored of a host. */
 export type HostRow = {
   readonly id: HostId
   readonly name: string
@@ -36,24 +35,27 @@ export type HostRow = {
   readonly facts: StoredFacts | null
 }
 /**
- * Inventory sections with the time each was measured, and the least time in microseconds that a connection to
- * other hosts took.
+ * A host's inventory sections with the time each was measured, and its minimum connect time to each other
+ * host in microseconds.
  */
 export type StoredInventory = {
   readonly sections: Inventory
   readonly seenAt: Readonly<Partial<Record<SectionName, Time>>>
   readonly rttUs?: Readonly<Record<string, number>>
 }
-/** What a server's API said: the nodes by name, or null where they are not known whole. */
+/**
+ * What a server observed through the Kubernetes API. `nodes` is keyed by name, and null if the complete list
+ * isn't known.
+ */
 export type StoredSight = {
   readonly ready: boolean
   readonly nodes: Readonly<Record<string, NodeSeen>> | null
 }
-/** The last facts of a host with the time they were read. */
+/** A host's latest facts and when they were read. */
 export type StoredFacts = {
   readonly value: { readonly facts: HostFactsMessage['facts']; readonly cluster: StoredSight | null }
   readonly seenAt: Time
-  /** The boot of the session that told them. */
+  /** The boot id of the session that reported the facts. */
   readonly boot?: string
 }
 
@@ -110,7 +112,7 @@ const fromColumns = (row: Schema['host']): HostRow => ({
   facts: row.facts === null ? null : readJson(DOCUMENTS.facts, row.facts, refOf(row)),
 })
 
-/** All hosts, also revoked ones. */
+/** Reads all hosts, including revoked ones. */
 export const readHosts = async (db: Db): Promise<HostRow[]> =>
   (await db.selectFrom('host').selectAll().execute()).map(fromColumns)
 
@@ -124,7 +126,7 @@ export const readHostByKey = async (db: Db, publicKey: Uint8Array): Promise<Host
   return row === undefined ? null : fromColumns(row)
 }
 
-/** Stores a host whole: a new one or all of its columns anew. */
+/** Inserts a host or replaces all of its columns. */
 export const writeHost = async (db: Db, row: HostRow): Promise<void> => {
   const columns = toColumns(row)
   await db

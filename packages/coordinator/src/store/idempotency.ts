@@ -2,10 +2,10 @@ import type { Db } from './db.ts'
 
 const DAY = 86_400_000
 
-/** An answer that was given before to the same key. */
+/** The stored response to an earlier request with the same Idempotency-Key. */
 export type Replay = { readonly digest: string; readonly status: number; readonly body: string }
 
-/** The stored answer to a principal's key, or null. */
+/** Reads the stored response for a principal's Idempotency-Key, or null. */
 export const readReplay = async (db: Db, key: string, principal: string): Promise<Replay | null> =>
   (await db
     .selectFrom('idempotency')
@@ -14,7 +14,7 @@ export const readReplay = async (db: Db, key: string, principal: string): Promis
     .where('principal', '=', principal)
     .executeTakeFirst()) ?? null
 
-/** Keeps an answer for a day. */
+/** Stores a response for a day. */
 export const writeReplay = async (
   db: Db,
   row: Replay & { readonly key: string; readonly principal: string; readonly at: number },

@@ -1,6 +1,6 @@
 const FULL = /^(?:SQLITE_(?:FULL|READONLY|IOERR)\w*|ENOSPC|EDQUOT|EROFS)$/
 
-/** Whether something failed because the disk takes no more, by the codes of SQLite and the file system. */
+/** Whether a SQLite or file system error means that the disk is full, read-only or failing. */
 export const isDiskFault = (error: unknown): boolean =>
   error instanceof Error &&
   (('code' in error && FULL.test(String(error.code))) ||

@@ -3,7 +3,7 @@ import type { Db } from './db.ts'
 import { DOCUMENTS, JSON_VERSION, readJson, type RowRef } from './json/index.ts'
 import type { Schema } from './schema.ts'
 
-/** What is stored of a join token: the public half of the key that its secret derives, never the secret. */
+/** A stored join token. It holds the public key derived from the token's secret, never the secret itself. */
 export type JoinTokenRow = {
   readonly id: string
   readonly publicKey: Uint8Array
@@ -15,14 +15,13 @@ export type JoinTokenRow = {
   readonly approve: 'auto' | 'manual'
   readonly replaces: string | null
   readonly createdBy: string
-  /** Absent: operator. */
+  /** Defaults to operator. */
   readonly creatorRole?: ApiRole
   readonly createdAt: Time
   readonly expiresAt: Time
   readonly revokedAt: Time | null
 }
 
-/** Stores a new join token. */
 export const insertJoinToken = async (db: Db, row: JoinTokenRow): Promise<void> => {
   await db
     .insertInto('join_token')
@@ -46,7 +45,6 @@ export const insertJoinToken = async (db: Db, row: JoinTokenRow): Promise<void> 
     .execute()
 }
 
-/** One join token, or null. */
 export const readJoinToken = async (db: Db, id: string): Promise<JoinTokenRow | null> => {
   const row = await db.selectFrom('join_token').selectAll().where('id', '=', id).executeTakeFirst()
   return row === undefined ? null : fromRow(row)
@@ -56,12 +54,12 @@ export const readJoinToken = async (db: Db, id: string): Promise<JoinTokenRow | 
 export const readJoinTokens = async (db: Db): Promise<JoinTokenRow[]> =>
   (await db.selectFrom('join_token').selectAll().orderBy('created_at', 'desc').execute()).map(fromRow)
 
-/** A host that comes in by a token, at a time in ms. */
+/** One use of a join token by a host, at `now` in milliseconds. */
 export type JoinTokenUse = { readonly id: string; readonly host: string; readonly now: Time }
 
 /**
- * Takes one use in one statement; throws enrol.token where the token has none left or is no longer good. Call
- * in the transaction that inserts the host.
+ * Atomically spends one use of a join token. Throws `enrol.token` if it is used up, expired or revoked. Call
+ * it in the transaction that inserts the host.
  */
 export const spendJoinToken = async (db: Db, { id, host, now }: JoinTokenUse): Promise<void> => {
   const result = await db
@@ -77,7 +75,7 @@ export const spendJoinToken = async (db: Db, { id, host, now }: JoinTokenUse): P
   await db.insertInto('token_spend').values({ token_id: id, host_id: host, at: now }).execute()
 }
 
-/** Revokes a join token; false where there is none that is still good. */
+/** Revokes a join token. Returns false if it doesn't exist or is already revoked. */
 export const revokeJoinToken = async (db: Db, id: string, now: Time): Promise<boolean> => {
   const result = await db
     .updateTable('join_token')

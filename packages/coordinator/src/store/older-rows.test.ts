@@ -11,7 +11,7 @@ beforeEach(async () => {
 })
 afterEach(() => world.coordinator.remove())
 
-/** As a version left them that did not know this fact. */
+/** Removes a fact from the stored hosts, as if an older version had written them. */
 const forget = async (db: Db, name: string): Promise<void> => {
   for (const { id, facts } of await db.selectFrom('host').select(['id', 'facts']).execute()) {
     const stored = JSON.parse(facts ?? '') as { value: { facts: Record<string, unknown> } }

@@ -5,7 +5,7 @@ import type { Db } from './db.ts'
 import { DOCUMENTS, JSON_VERSION, readJson } from './json/index.ts'
 import type { Schema } from './schema.ts'
 
-/** What is stored of an order: its exact signed bytes and where it stands. */
+/** A stored order, with its exact signed bytes and its state. */
 export type OrderRow = {
   readonly id: string
   readonly run: string | null
@@ -24,7 +24,7 @@ export type OrderRow = {
   readonly endedAt: Time | null
 }
 
-/** Stores an order: a new one whole, of one that is there where it stands. */
+/** Inserts an order, or updates the state of an existing one. */
 export const writeOrder = async (db: Db, row: OrderRow): Promise<void> => {
   await db
     .insertInto('orders')
@@ -54,13 +54,15 @@ export const writeOrder = async (db: Db, row: OrderRow): Promise<void> => {
     .execute()
 }
 
-/** One order, or null. */
 export const readOrder = async (db: Db, id: string): Promise<OrderRow | null> => {
   const row = await db.selectFrom('orders').selectAll().where('id', '=', id).executeTakeFirst()
   return row === undefined ? null : fromOrderRow(row)
 }
 
-/** Orders that have not ended, or ended after `since` and aren't of an earlier cluster of their name. */
+/**
+ * Reads the open orders, and those that ended after `since` unless they belong to an earlier cluster with the
+ * same name.
+ */
 export const readRecentOrders = async (db: Db, since: Time): Promise<OrderRow[]> =>
   (
     await db
@@ -74,10 +76,10 @@ export const readRecentOrders = async (db: Db, since: Time): Promise<OrderRow[]>
       .execute()
   ).map(fromOrderRow)
 
-/** An order without what only its host reads: the signed bytes, which hold sealed secrets and are long. */
+/** An order without its signed bytes, which are large, hold sealed secrets and are only read by its host. */
 export type OrderSeen = Omit<OrderRow, 'bytes' | 'signature'>
 
-/** The orders of runs by the run's id, oldest first. */
+/** Reads the orders of the given runs, grouped by run id and oldest first. */
 export const readOrdersOfRuns = async (
   db: Db,
   runs: readonly string[],
@@ -95,7 +97,7 @@ export const readOrdersOfRuns = async (
 
 const NOTHING = new Uint8Array()
 
-/** What hosts order themselves has none, and there are many of those. */
+/** Scheduled jobs have no bytes and are numerous, so they share one empty array. */
 const bytesOf = (stored: Buffer): Uint8Array => (stored.length === 0 ? NOTHING : new Uint8Array(stored))
 
 const seenIn = (row: Omit<Schema['orders'], 'bytes' | 'signature'>): OrderSeen => ({
@@ -118,7 +120,6 @@ const seenIn = (row: Omit<Schema['orders'], 'bytes' | 'signature'>): OrderSeen =
   endedAt: row.ended_at,
 })
 
-/** An order as it is stored. */
 export const fromOrderRow = (row: Schema['orders']): OrderRow => ({
   ...seenIn(row),
   bytes: bytesOf(row.bytes),

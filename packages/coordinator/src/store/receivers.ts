@@ -6,21 +6,22 @@ import { DOCUMENTS, JSON_VERSION, readJson } from './json/index.ts'
 import type { Schema } from './schema.ts'
 import { transact } from './transact.ts'
 
-/** A stored receiver: what anybody may see of it, its secrets, and what it has been told or is to be. */
+/**
+ * A stored notification channel: its public fields, its encrypted address, and its sent and pending alerts.
+ */
 export type ReceiverRow = {
   readonly shown: Receiver
   readonly boxed: Buffer
   readonly notices: readonly Notice[]
 }
 
-/** Where messages go, and what they are signed with. */
+/** Where a channel's alerts are sent, and the secret that signs them. */
 export type Address = { readonly to: string; readonly secret: string }
 
-/** Closes an address under the KEK. */
+/** Encrypts a channel's address with the key-encryption key. */
 export const boxAddress = async (name: string, address: Address, kek: Uint8Array): Promise<Buffer> =>
   Buffer.from(await boxAtRest(Buffer.from(JSON.stringify(address)), `receiver/${name}`, kek))
 
-/** Opens it again. */
 export const openAddress = async (
   { shown: { name }, boxed }: ReceiverRow,
   kek: Uint8Array,
@@ -28,7 +29,7 @@ export const openAddress = async (
   const opened = await openAtRest(new Uint8Array(boxed), `receiver/${name}`, kek)
   if (opened === null)
     throw new Error("the coordinator can't decrypt its address: remove it, and add it again")
-  // It is encrypted once and never written again, so it has the first version.
+  // The address is encrypted once and never rewritten, so it always has JSON version 1.
   return readJson(DOCUMENTS.address, Buffer.from(opened).toString(), {
     table: 'receiver',
     id: name,
@@ -45,11 +46,11 @@ const fromRow = ({ name, shown, boxed, notices, json_version }: Schema['receiver
   }
 }
 
-/** All receivers, by name. */
+/** Reads all notification channels, sorted by name. */
 export const readReceivers = async (db: Db): Promise<readonly ReceiverRow[]> =>
   (await db.selectFrom('receiver').selectAll().orderBy('name').execute()).map(fromRow)
 
-/** Stores a new one; throws resource.conflict where its name is taken. */
+/** Inserts a notification channel. Throws `resource.conflict` if its name is taken. */
 export const insertReceiver = async (
   db: Db,
   { shown, boxed }: Omit<ReceiverRow, 'notices'>,
@@ -69,7 +70,7 @@ export const insertReceiver = async (
     throw new DroverError('resource.conflict', `there is a receiver ${shown.name} already: remove it first`)
 }
 
-/** Stores how it went for one, unless that has been removed meanwhile. */
+/** Updates a channel's delivery status and alerts, unless it has been removed meanwhile. */
 export const updateReceiver = (
   db: Db,
   { shown, boxed }: ReceiverRow,
@@ -87,6 +88,5 @@ export const updateReceiver = (
       .execute()
   })
 
-/** Removes one. */
 export const deleteReceiver = async (db: Db, name: string): Promise<void> =>
   void (await db.deleteFrom('receiver').where('name', '=', name).execute())

@@ -4,7 +4,7 @@ import type { Db } from './db.ts'
 import { type HostRow, readHostByKey, writeHost } from './hosts.ts'
 import { transact } from './transact.ts'
 
-/** Ids of all hosts and tokens that are stored as removed. */
+/** Reads the ids of all revoked hosts and tokens. */
 export const readRemoved = async (db: Db): Promise<readonly string[]> => {
   const hosts = await db.selectFrom('host').select('id').where('state', '=', 'revoked').execute()
   const api = await db.selectFrom('api_token').select('id').where('revoked_at', 'is not', null).execute()
@@ -12,14 +12,17 @@ export const readRemoved = async (db: Db): Promise<readonly string[]> => {
   return [...hosts, ...api, ...join].map(({ id }) => id)
 }
 
-/** What an older copy of the database takes for good is removed again: `gone` gives a host as it is then. */
+/**
+ * Revokes again the hosts and tokens that a restored database still considers valid. `gone` returns a host's
+ * row in its removed form.
+ */
 export const removeAgain = (
   db: Db,
   about: { readonly ids: readonly string[]; readonly now: Time; readonly gone: (host: HostRow) => HostRow },
 ): Promise<void> =>
   transact(db, async (trx) => {
     const ids = new Set(about.ids)
-    // One that has a place in a cluster stays there, silent, until a plan takes it out.
+    // A host with a role in a cluster stays there, unreachable, until a plan removes it.
     const placed = new Set((await readClusters(trx)).flatMap(({ settled }) => Object.keys(settled.roles)))
     const present = await trx
       .selectFrom('host')

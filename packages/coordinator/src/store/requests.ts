@@ -4,14 +4,14 @@ import type { Db } from './db.ts'
 import { JSON_VERSION, readJson, REQUEST_DOCUMENTS, rowError } from './json/index.ts'
 import type { Schema } from './schema.ts'
 
-/** A stored request: with its cluster, what became of it and the (sealed) answer. */
+/** A stored request, with its cluster, its outcome and its sealed answer. */
 export type RequestRow = Request & {
   readonly cluster: string
   readonly message: string | null
   readonly answer: string | null
 }
 
-/** Stores a request: a new one whole, of one that is there what it holds and what became of it. */
+/** Inserts a request, or updates the params and outcome of an existing one. */
 export const writeRequest = async (db: Db, row: RequestRow): Promise<void> => {
   const later = {
     params: JSON.stringify(row.params),
@@ -34,13 +34,12 @@ export const writeRequest = async (db: Db, row: RequestRow): Promise<void> => {
     .execute()
 }
 
-/** One request, or null. */
 export const readRequest = async (db: Db, id: string): Promise<RequestRow | null> => {
   const row = await db.selectFrom('request').selectAll().where('id', '=', id).executeTakeFirst()
   return row === undefined ? null : fromRow(row)
 }
 
-/** Of these ids those of requests of one kind that somebody made for a cluster. */
+/** Returns those of the ids that are stored requests of the given kind for the cluster. */
 export const readKnownRequests = async (
   db: Db,
   about: { readonly cluster: string; readonly kind: Request['kind']; readonly ids: readonly RequestId[] },
@@ -56,7 +55,7 @@ export const readKnownRequests = async (
   return rows.map(({ id }) => id as RequestId)
 }
 
-/** The requests of a kind that were carried out for a cluster, of those made since a time. */
+/** Reads a cluster's completed requests of one kind that were made after `since`. */
 export const readServed = async (
   db: Db,
   { cluster, kind, since }: Pick<RequestRow, 'cluster' | 'kind'> & { readonly since: Time },
@@ -73,11 +72,13 @@ export const readServed = async (
   return rows.map(fromRow)
 }
 
-/** All requests that are open. */
 export const readOpenRequests = async (db: Db): Promise<RequestRow[]> =>
   (await db.selectFrom('request').selectAll().where('state', '=', 'open').execute()).map(fromRow)
 
-/** Forgets answers that are older than `before`: a sealed kubeconfig is fetched at once or asked for again. */
+/**
+ * Clears the answers of requests made before `before`. A sealed kubeconfig is either fetched right away or
+ * requested again.
+ */
 export const forgetAnswers = async (db: Db, before: Time): Promise<void> => {
   await db
     .updateTable('request')
@@ -87,7 +88,7 @@ export const forgetAnswers = async (db: Db, before: Time): Promise<void> => {
     .execute()
 }
 
-/** What an older coordinator left out of the params is as their schema says. */
+/** Params that an older coordinator didn't store get their schema's defaults. */
 const paramsOf = ({ id, kind, params, json_version }: Schema['request']): unknown => {
   const ref = { table: 'request', id, version: json_version }
   const document = REQUEST_DOCUMENTS.get(kind)

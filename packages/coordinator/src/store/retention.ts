@@ -8,8 +8,9 @@ import type { Schema } from './schema.ts'
 const DAY = 86_400_000
 
 /**
- * What is stored of the past: for how many days, what of it stays all the same, and how a few rows from
- * before a time (ms) are let go of; `forget` tells how many it found, fewer than `most` where none are left.
+ * How many days one kind of history is kept, and which rows are exempt (`stays`). `forget` deletes up to
+ * `max` rows older than a time in milliseconds and returns the count, which is below `max` once none are
+ * left.
  */
 export type Kept = {
   readonly what: string
@@ -20,7 +21,7 @@ export type Kept = {
 
 type Is = ExpressionWrapper<Schema, never, SqlBool>
 
-/** Of a cluster that is there the last run stays, with its plan and its orders. */
+/** Matches the last run of an existing cluster, which is kept with its plan and orders. */
 const isLastRun = (by: ExpressionBuilder<Schema, 'run'>): Is =>
   by.and([
     by('run.cluster', 'in', by.selectFrom('cluster').select('name')),
@@ -87,7 +88,7 @@ const forgetSteps: Kept['forget'] = async (db, before, most) => {
   return countOf(await db.deleteFrom('orders').where('id', 'in', old).executeTakeFirst())
 }
 
-/** What a host ordered itself has no signature, and is counted by `firings.ts`. */
+/** Scheduled jobs have no signature. They are pruned by count in `scheduled-jobs.ts`. */
 const isOurs = sql<boolean>`signature <> x''`
 
 const forgetUpkeep: Kept['forget'] = async (db, before, most) => {
@@ -134,7 +135,7 @@ const forgetReplays: Kept['forget'] = async (db, before, most) => {
 
 const countOf = ({ numDeletedRows }: { readonly numDeletedRows: bigint }): number => Number(numDeletedRows)
 
-/** How long the past is kept; docs/reference/retention.md says the same. */
+/** How long each kind of history is kept. Must match docs/reference/retention.md. */
 export const RETENTION: readonly Kept[] = [
   {
     what: 'runs with the plans that were approved for them',
@@ -171,5 +172,5 @@ export const RETENTION: readonly Kept[] = [
   { what: 'answers to an Idempotency-Key', days: 1, stays: '–', forget: forgetReplays },
 ]
 
-/** The time before which rows are let go of. */
+/** Returns the time before which a rule's rows are deleted. */
 export const endOf = ({ days }: Kept, now: number): number => now - days * DAY

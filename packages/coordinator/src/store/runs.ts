@@ -4,19 +4,19 @@ import type { Db } from './db.ts'
 import { DOCUMENTS, JSON_VERSION, readJson, type RowRef } from './json/index.ts'
 import type { Schema } from './schema.ts'
 
-/** A stored run: the nouns' Run with its cluster, who approved it and when it began and ended. */
+/** A stored run, with its cluster, its approver, and its start and end times. */
 export type RunRow = Run & {
   readonly cluster: string
   readonly approvedBy: string
   readonly startedAt: Time
   readonly endedAt: Time | null
-  /** How many steps its forecast has; missing where an older version did not count them. */
+  /** The number of steps in the run's plan. Omitted if an older version didn't count them. */
   readonly planned?: number
 }
 
 /**
- * Stores a run: a new one whole, of one that is there where it stands. A second open run of the same cluster
- * is refused by the database itself.
+ * Inserts a run, or updates the state of an existing one. A unique index rejects a second open run for the
+ * same cluster.
  */
 export const writeRun = async (db: Db, row: RunRow): Promise<void> => {
   await db
@@ -44,7 +44,7 @@ export const writeRun = async (db: Db, row: RunRow): Promise<void> => {
     .execute()
 }
 
-/** Which runs: of one cluster (null: of all), older than a run, and at most so many of the 500 next ones. */
+/** Filters runs by cluster (null for all) and pages backwards from `before`, up to 500 at a time. */
 export type RunsWanted = {
   readonly cluster?: string | null
   readonly before?: Pick<RunRow, 'id' | 'startedAt'> | null
@@ -53,7 +53,7 @@ export type RunsWanted = {
 
 const MOST = 500
 
-/** Runs, newest first. */
+/** Reads a page of runs, newest first. */
 export const readRuns = async (
   db: Db,
   { cluster = null, before = null, limit = MOST }: RunsWanted = {},
@@ -68,7 +68,7 @@ export const readRuns = async (
   return (await newest.limit(Math.min(limit, MOST)).execute()).map(fromRow)
 }
 
-/** The run of each cluster that is open, else the last one that ended, however old. */
+/** Reads each cluster's open run or, without one, its last finished run, however old. */
 export const readLastRuns = async (db: Db): Promise<RunRow[]> => {
   const placed = db
     .selectFrom('run')
@@ -83,7 +83,6 @@ export const readLastRuns = async (db: Db): Promise<RunRow[]> => {
   return (await db.selectFrom(placed.as('placed')).selectAll().where('place', '=', 1).execute()).map(fromRow)
 }
 
-/** One run, or null. */
 export const readRun = async (db: Db, id: string): Promise<RunRow | null> => {
   const row = await db.selectFrom('run').selectAll().where('id', '=', id).executeTakeFirst()
   return row === undefined ? null : fromRow(row)

@@ -4,7 +4,10 @@ import type { Generated } from 'kysely'
 type Json = string
 /** The version of the JSON in a row's columns; see `json/upgrades.ts`. */
 type Versioned = { json_version: number }
-/** The UID of the cluster that `cluster` names. A trigger fills it; null: none, or it isn't created yet. */
+/**
+ * The UID of the cluster that `cluster` names, filled in by a trigger. Null if there is no cluster or it
+ * isn't created yet.
+ */
 type Owned = { cluster_uid?: string | null | undefined }
 type Hosts = Versioned & {
   id: string
@@ -88,7 +91,7 @@ type Requests = Versioned & {
   answer: string | null
 }
 
-/** Tables and columns as queries see them. */
+/** The database's tables and columns, as Kysely types. */
 export type Schema = {
   setting: Versioned & { key: string; value: Json }
   host: Hosts
@@ -104,7 +107,9 @@ export type Schema = {
     settled: Json
     created_at: number
   }
-  /** Every cluster that exists or has existed, and the first event and audit line that are its own. */
+  /**
+   * Every cluster that exists or has existed, with the sequence numbers of its first event and audit entry.
+   */
   cluster_identity: {
     seq: Generated<number>
     uid: string
@@ -124,7 +129,7 @@ export type Schema = {
       created_by: string
       approved_at: number | null
       approved_by: string | null
-      /** 1: nothing would change by it, so that nobody has to approve it. */
+      /** 1 if the plan changes nothing and therefore needs no approval. */
       quiet?: 0 | 1 | undefined
       base_revision: string | null
     }
@@ -168,9 +173,9 @@ export type Schema = {
     run: string | null
     said: Json
   }
-  /** What is known of a plan beside its bytes: its spec as it was written, and who threw it away. */
+  /** A plan's metadata: its spec as submitted, and who discarded it. */
   forecast_note: Versioned & { id: string; spec: Json | null; discarded_by: string | null }
-  /** Cookie and key are there as SHA-256. */
+  /** The cookie and the key are stored as SHA-256 digests. */
   session: {
     cookie: string
     key: string

@@ -3,10 +3,10 @@ import { DroverError } from '@drover/protocol'
 import type { Db } from './db.ts'
 import type { Schema } from './schema.ts'
 
-/** A secret as it is stored: nobody opens it without the KEK. */
+/** A stored secret, encrypted with the key-encryption key. */
 export type SecretRow = Schema['secret']
 
-/** Closes a secret under the KEK, bound to its id; `now` in ms. */
+/** Encrypts a secret with the key-encryption key, bound to its id. `now` is in milliseconds. */
 export const boxSecret = async (secret: {
   readonly id: string
   readonly value: Uint8Array
@@ -17,7 +17,7 @@ export const boxSecret = async (secret: {
   return { id: secret.id, boxed, created_at: secret.now }
 }
 
-/** Stores a secret; one of its id that is there already stays. */
+/** Inserts a secret, unless one with its id already exists. */
 export const writeSecret = async (db: Db, row: SecretRow): Promise<void> => {
   await db
     .insertInto('secret')
@@ -26,17 +26,18 @@ export const writeSecret = async (db: Db, row: SecretRow): Promise<void> => {
     .execute()
 }
 
-/** Stores a secret, also in place of one with its id. */
+/** Stores a secret, overwriting any with the same id. */
 export const replaceSecret = async (db: Db, row: SecretRow): Promise<void> => {
   await db.deleteFrom('secret').where('id', '=', row.id).execute()
   await writeSecret(db, row)
 }
 
-/** Whether there is a secret of this id. */
 export const hasSecret = async (db: Db, id: string): Promise<boolean> =>
   (await db.selectFrom('secret').select('id').where('id', '=', id).executeTakeFirst()) !== undefined
 
-/** The secret of this id; throws where there is none or where the KEK is not the one it was stored under. */
+/**
+ * Reads and decrypts a secret. Throws if it doesn't exist or was encrypted with another key-encryption key.
+ */
 export const readSecret = async (db: Db, id: string, kek: Uint8Array): Promise<Uint8Array> => {
   const row = await db.selectFrom('secret').select('boxed').where('id', '=', id).executeTakeFirst()
   const opened = row === undefined ? null : await openAtRest(new Uint8Array(row.boxed), id, kek)
@@ -48,11 +49,10 @@ export const readSecret = async (db: Db, id: string, kek: Uint8Array): Promise<U
 export const secretId = (cluster: string, name: string): string => `cluster/${cluster}/${name}`
 
 /**
- * The name of the key that opens all copies from before each had its own; it stays as long as they may be
- * there.
+ * The name of the cluster-wide key that encrypted backups before each had its own. It is kept as long as such
+ * backups may exist.
  */
 export const SNAPSHOT_KEY = 'snapshot-key'
 
-/** Ids of all secrets. */
 export const readSecretIds = async (db: Db): Promise<string[]> =>
   (await db.selectFrom('secret').select('id').execute()).map((row) => row.id)

@@ -5,10 +5,10 @@ import type { Schema } from './schema.ts'
 /** A stored session of the web page. */
 export type SessionRow = Schema['session']
 
-/** So many sessions one token has at most: the oldest give way. */
+/** The least recently used sessions of a token are evicted beyond this limit. */
 const MOST = 100
 
-/** Stores a new one, and lets go of those that have ended. */
+/** Inserts a web session, and deletes expired ones and those over the limit. */
 export const insertSession = async (db: Db, row: SessionRow): Promise<void> => {
   const own = db.selectFrom('session').select('cookie').where('token_id', '=', row.token_id)
   const beyond = own
@@ -22,14 +22,13 @@ export const insertSession = async (db: Db, row: SessionRow): Promise<void> => {
   await db.insertInto('session').values(row).execute()
 }
 
-/** The session with this digest of its cookie, or null. */
+/** Reads a web session by its cookie's digest, or null. */
 export const readSession = async (db: Db, cookie: string): Promise<SessionRow | null> =>
   (await db.selectFrom('session').selectAll().where('cookie', '=', cookie).executeTakeFirst()) ?? null
 
-/** Notes that somebody has used the page. */
+/** Records when the user last interacted with the web page. */
 export const noteInput = async (db: Db, cookie: string, at: Time): Promise<void> =>
   void (await db.updateTable('session').set({ input_at: at }).where('cookie', '=', cookie).execute())
 
-/** Ends one. */
 export const deleteSession = async (db: Db, cookie: string): Promise<void> =>
   void (await db.deleteFrom('session').where('cookie', '=', cookie).execute())

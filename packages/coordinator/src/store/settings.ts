@@ -13,10 +13,9 @@ export const readSetting = async <T>(db: Db, key: string): Promise<T | null> => 
   }) as T
 }
 
-/** A value by its key; it is kept as JSON. */
+/** A key and its value, which is stored as JSON. */
 export type Setting = { readonly key: string; readonly value: unknown }
 
-/** Stores a setting. */
 export const writeSetting = async (db: Db, { key, value }: Setting): Promise<void> => {
   const row = { key, value: JSON.stringify(value), json_version: JSON_VERSION }
   await db
@@ -26,7 +25,7 @@ export const writeSetting = async (db: Db, { key, value }: Setting): Promise<voi
     .execute()
 }
 
-/** Raises the epoch by one for this start of the coordinator and returns it. */
+/** Increments the epoch for this start of the coordinator and returns it. */
 export const raiseEpoch = async (db: Db): Promise<number> =>
   transact(db, async (trx) => {
     const epoch = ((await readSetting<number>(trx, 'epoch')) ?? 0) + 1
@@ -34,15 +33,15 @@ export const raiseEpoch = async (db: Db): Promise<number> =>
     return epoch
   })
 
-/** The highest value that orders about a resource have had. */
+/** The highest fence value that any order for a resource has carried. */
 export type Fence = { readonly resource: string; readonly value: number }
 
-/** The value of a fence, 0 where there was no order yet. */
+/** Reads a resource's fence value, or 0 if it has had no order yet. */
 export const readFence = async (db: Db, resource: string): Promise<number> =>
   (await db.selectFrom('fence').select('value').where('resource', '=', resource).executeTakeFirst())?.value ??
   0
 
-/** Raises a fence: together with the orders that have its value. */
+/** Stores a fence. Commit it together with the orders that carry its value. */
 export const writeFence = async (db: Db, { resource, value }: Fence): Promise<void> => {
   await db
     .insertInto('fence')

@@ -30,5 +30,5 @@ export const RENEW_CERTIFICATES = policy('renew-certificates', {
   perCluster: renewCertificates,
 })
 
-/** The tasks that approve plans on their own, as the spec or an earlier approval allows. */
+/** The tasks that approve plans automatically, as the spec or an earlier approval allows. */
 export const POLICIES: readonly Task[] = [REPAIR, CATCH_UP, RENEW_CERTIFICATES]

@@ -5,7 +5,7 @@ import type { TaskFailure, TaskStatus } from '../world/tasks.ts'
 import type { Task } from './task.ts'
 
 const TICK_MS = 1_000
-/** Each delay is as long as the task has been failing, within these bounds: it doubles. */
+/** Each retry delay equals the time that the task has been failing, so it doubles, within these bounds. */
 const BACKOFF = { minMs: 15_000, maxMs: 600_000 } as const
 
 /** A task's work for one cluster, or for the coordinator (cluster: null). */
@@ -47,7 +47,7 @@ const nextFailure = (before: TaskFailure | undefined, message: string, now: numb
   return { message, since, count: (before?.count ?? 0) + 1, retryAt: now + delay }
 }
 
-/** Asked before each job, because a host's greeting can begin the hold at any time. */
+/** Checked before each job, because a host's handshake can begin a restore hold at any time. */
 const isHeld = ({ world }: Context, task: Task): boolean =>
   task.heldAfterRestore === true && isHeldAfterRestore(world)
 
@@ -67,7 +67,7 @@ const runJob = async (context: Context, { task, signal }: Pass, job: Job): Promi
     if (job.isDue()) {
       if (before !== undefined && context.now() < before.retryAt) return
       await job.run(signal)
-      await setImmediate() // requests are served between two clusters
+      await setImmediate() // Yield, so that requests are served between clusters.
     }
     status.failures.delete(cluster)
   } catch (error) {
@@ -84,8 +84,8 @@ const runJob = async (context: Context, { task, signal }: Pass, job: Job): Promi
 }
 
 /**
- * Runs a task once, for every cluster that isn't in backoff, and records the result. It never throws: one
- * cluster's failure doesn't keep the task from the others. `retriesOnly` leaves out what hasn't failed.
+ * Runs a task once for every cluster that isn't in backoff, and records the result. It never throws, so one
+ * cluster's failure doesn't stop the others. `retriesOnly` runs only the jobs that have failed.
  */
 export const runTask = async (
   context: Context,
@@ -109,8 +109,8 @@ export const runTask = async (
 }
 
 /**
- * Runs each task at its period, and earlier where a retry is due; a task never overlaps itself. Returns how
- * to stop, which resolves when no task is running.
+ * Runs each task at its interval, and earlier if a retry is due; a task never overlaps itself. Returns a stop
+ * function, which resolves once no task is running.
  */
 export const startTasks = (context: Context, tasks: readonly Task[]): (() => Promise<void>) => {
   const end = new AbortController()

@@ -4,22 +4,26 @@ import type { ClusterRow } from '../store/clusters.ts'
 type ForCoordinator = { readonly run: (context: Context, signal: AbortSignal) => Promise<unknown> }
 
 type ForEachCluster = {
-  /** A cheap check. Where it is false, the cluster is skipped and its failure and backoff are cleared. */
+  /** A cheap check. If it is false, the cluster is skipped and its failure and backoff are cleared. */
   readonly isDue?: (context: Context, cluster: ClusterRow) => boolean
   readonly perCluster: (context: Context, cluster: ClusterRow, signal: AbortSignal) => Promise<unknown>
 }
 
 /**
- * Periodic work of the coordinator. It runs outside the global lock (`context.turn`), and takes that only to
- * commit. It reports a failure by throwing, and the signal is aborted when the coordinator stops.
+ * A periodic background task of the coordinator. It runs outside the global lock (`context.withLock`), and
+ * takes that only to commit. It reports a failure by throwing, and the signal is aborted when the coordinator
+ * stops.
  */
 export type Task = (ForCoordinator | ForEachCluster) & {
-  /** Shown in the API and used as a metric label, so it doesn't change. */
+  /** Shown in the API and used as a metric label, so it must not change. */
   readonly name: string
   readonly summary: string
   readonly everyMs: number
   /** The first run is at start-up instead of after one period. */
   readonly atStart?: true
-  /** It acts on what the database says, so it doesn't run while a restored database is unconfirmed. */
+  /**
+   * Set for a task that acts on the database's contents, so that it doesn't run until a restored database is
+   * confirmed.
+   */
   readonly heldAfterRestore?: true
 }

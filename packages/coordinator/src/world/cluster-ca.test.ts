@@ -89,7 +89,7 @@ describe("the cluster's CA", () => {
     expect(clusterCa(worldOf({ [ONE]: telling(CA, { etcd: null }) }), settled).awaited).toBe(ONE)
     expect(clusterCa(worldOf({ [ONE]: telling(CA, starting) }), settled).awaited).toBe(ONE)
     expect(clusterCa(worldOf({ [ONE]: telling(CA) }, [ONE]), settled).awaited).toBe(ONE)
-    // TWO serves and has a Drover agent that tells nothing, now or later
+    // TWO is serving, but its Drover agent is too old to ever report a CA.
     const old = { [TWO]: telling(null, { trust: null }) }
     expect(clusterCa(worldOf({ [ONE]: telling(CA, unwell), ...old }), settled).awaited).toBeNull()
   })

@@ -3,9 +3,9 @@ import type { HostRow } from '../store/hosts.ts'
 import { isCloned, isHeard, type World } from './world.ts'
 
 /**
- * The hash of a cluster's CA; a server that tells another one than those before it; and, while none is known,
- * a server that will tell it: k3s writes it down some moments after its API answers, and a server whose etcd
- * is unwell or whose Drover agent is silent is not believed meanwhile.
+ * The hash of a cluster's CA. `other` is a server that reports a different one, and `awaited` is a server
+ * that will report it while none is known. k3s writes the CA shortly after its API responds, and an unhealthy
+ * or unreachable server isn't trusted meanwhile.
  */
 export type ClusterCa = {
   readonly hash: string | null
@@ -14,8 +14,8 @@ export type ClusterCa = {
 }
 
 /**
- * On etcd a server counts from its vote on, as it does for those that join next: its unit may take some
- * seconds more to be up.
+ * On etcd, a server counts as soon as it is a voter, as it does for the next joiners. Its systemd unit may
+ * take a few more seconds to become active.
  */
 const servesNow = ({ k3s, etcd }: ToldFacts): boolean => {
   if (k3s?.role !== 'server') return false
@@ -31,8 +31,8 @@ type Told = {
 }
 
 /**
- * What a server of this incarnation says of its CA, whether its Drover agent is one that does, and whether it
- * is to be believed now.
+ * Returns the CA that a server of this incarnation reports, whether its Drover agent can report one, and
+ * whether it is trusted now.
  */
 const toldBy = (world: World, id: HostId, incarnation: number): readonly Told[] => {
   const host = world.hosts.get(id)
@@ -45,8 +45,8 @@ const toldBy = (world: World, id: HostId, incarnation: number): readonly Told[] 
 }
 
 /**
- * The CA that the servers of a cluster tell: those alone that are connected and vote, since whoever names the
- * CA says whom joiners give their token to. Where two differ, none is known.
+ * Determines a cluster's CA from its servers' reports. Only connected voters count, because the CA decides
+ * whom joining hosts send their token to. If two servers disagree, the CA is unknown.
  */
 export const clusterCa = (
   world: World,
@@ -66,7 +66,7 @@ export const clusterCa = (
   }
 }
 
-/** Whether k3s on a host sends its token only to servers with this CA; nothing where that can't be told. */
+/** Whether k3s on a host sends its token only to servers with this CA. Empty if that is unknown. */
 export const pinnedTo = (
   { hash }: Pick<ClusterCa, 'hash'>,
   { facts }: HostRow,
@@ -76,8 +76,8 @@ export const pinnedTo = (
 }
 
 /**
- * The CA that an order has a host's tokens name: the cluster's or, while its servers name none, the one they
- * have.
+ * Returns the CA hash that an order writes into a host's tokens: the cluster's or, while that is unknown, the
+ * one already pinned.
  */
 export const caFor = (ca: Pick<ClusterCa, 'hash'>, { facts }: HostRow): string | null =>
   ca.hash ?? facts?.value.facts.trust?.pinned ?? null

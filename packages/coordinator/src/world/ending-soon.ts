@@ -4,24 +4,33 @@ import type { ClusterRow } from '../store/clusters.ts'
 import type { World } from './world.ts'
 
 const DAY = 86_400_000
-/** k3s renews its own when it starts within 120 days of their end, so a restart always helps from here on. */
+/**
+ * k3s renews its certificates when it starts within 120 days of their expiry, so within this period a restart
+ * always helps.
+ */
 const SOON = 90 * DAY
-/** New CAs take a plan of their own, and restarts of everything. */
+/** Warn early, because new CAs need a separate plan and restarts of everything. */
 const SOON_CA = 2 * 365 * DAY
 
 const least = (ends: readonly number[]): number => Math.min(Infinity, ...ends)
 
-/** When the first certificate ends that k3s renews by itself, and the first that it does not. */
+/**
+ * Returns the earliest expiry among the certificates that k3s renews itself, and among the CAs, which it
+ * doesn't.
+ */
 const firstEnds = onceFor(({ leaves, authorities, served }: HostCertificates) => ({
   own: least([...Object.values(leaves), ...(served === null ? [] : [served])]),
   authority: least(Object.values(authorities)),
 }))
 
-/** A host, and when (ms) the first certificate ends there. */
+/** A host and the earliest expiry of its certificates, in milliseconds. */
 export type Ending = { readonly id: HostId; readonly at: number }
 type Endings = { readonly own: readonly Ending[]; readonly authority: readonly Ending[] }
 
-/** What ends soon at a moment, the first to end first. One look at each host: lists hold thousands. */
+/**
+ * Returns the hosts whose certificates or CAs expire soon, earliest first. It makes a single pass, because
+ * there may be thousands of hosts.
+ */
 export const endingSoon = (world: World, { settled: { roles } }: ClusterRow, now: number): Endings => {
   const [own, authority]: [Ending[], Ending[]] = [[], []]
   for (const id in roles) {

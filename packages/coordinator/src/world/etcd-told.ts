@@ -3,7 +3,7 @@ import type { ClusterRow } from '../store/clusters.ts'
 import type { HostRow } from '../store/hosts.ts'
 import { isHeard, type World } from './world.ts'
 
-/** What a server says of etcd. */
+/** A server's report on its etcd member. */
 export type Told = {
   readonly host: HostRow
   readonly etcd: EtcdFact
@@ -12,7 +12,7 @@ export type Told = {
   readonly isFresh: boolean
 }
 
-/** What the servers of a cluster say of their members, the newest first. */
+/** Returns the etcd reports of a cluster's servers, newest first. */
 export const toldBy = (world: World, { settled }: ClusterRow, now: number): readonly Told[] =>
   Object.entries(settled.roles)
     .flatMap(([id, role]) => {
@@ -32,12 +32,12 @@ export const toldBy = (world: World, { settled }: ClusterRow, now: number): read
     })
     .toSorted((a, b) => b.seenAt - a.seenAt)
 
-/** True for a member that votes, by its own word of now. */
+/** Whether a fresh report says that the server's etcd member is a voter. */
 export const isVoting = ({ etcd, isFresh }: Told): boolean => isFresh && saysItVotes(etcd)
 
 /**
- * What the members that vote say of one whose host is silent: silent isn't down. Null where none of them has
- * heard it.
+ * Returns true if a voting member can reach this etcd member, otherwise null. An unreachable Drover agent
+ * doesn't mean that etcd is down.
  */
 export const heardByOthers = (told: readonly Told[], id: string): true | null =>
   told.some((one) => isVoting(one) && one.peers?.includes(id) === true) || null

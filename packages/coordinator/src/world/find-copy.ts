@@ -28,7 +28,7 @@ const isAmbiguous = (world: World, copy: EarlierCopy): boolean => {
 export const listedName = (world: World, copy: EarlierCopy): string =>
   isAmbiguous(world, copy) ? longName(copy.snapshot) : copy.snapshot.name
 
-/** The earlier cluster's backup that a person names. A token for one cluster finds none. */
+/** Finds an earlier cluster's backup by its listed name. A token restricted to one cluster finds none. */
 export const findEarlierCopy = (
   world: World,
   principal: Pick<Principal, 'cluster'>,
@@ -43,14 +43,14 @@ export const findEarlierCopy = (
         )
     : undefined
 
-/** A backup of the latest cluster of a name, or of an earlier one. Only the second has a `uid`. */
+/** A backup of the latest cluster with a name, or of an earlier one. Only the latter has a `uid`. */
 export type FoundCopy = KnownCopy | EarlierCopy
 
 const unknown = (cluster: string, name: string): never => {
   throw new DroverError('copy.unknown', `there is no copy of snapshot ${name} of ${cluster}`)
 }
 
-/** The backup that a route's path names; throws copy.unknown. */
+/** Returns the backup that a route's path names. Throws `copy.unknown` if there is none. */
 export const foundCopy = (
   world: World,
   principal: Pick<Principal, 'cluster'>,
@@ -60,7 +60,10 @@ export const foundCopy = (
   findEarlierCopy(world, principal, { cluster, name }) ??
   unknown(cluster, name)
 
-/** The backup of exactly this snapshot, for a restore that has been approved; throws copy.unknown. */
+/**
+ * Returns the backup of exactly this snapshot, for an approved restore. Throws `copy.unknown` if there is
+ * none.
+ */
 export const copyToFetch = (
   { copies, earlierCopies }: World,
   { cluster, name, sha256 }: Snapshot,

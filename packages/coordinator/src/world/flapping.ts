@@ -2,19 +2,19 @@ import type { HostId, Time } from '@drover/protocol'
 import type { World } from './world.ts'
 
 const HOUR = 3_600_000
-/** A reboot and an upgrade of its Drover agent may fall into one hour. */
+/** Two disconnects in an hour are normal, for example a reboot and a Drover agent upgrade. */
 const OFTEN = 3
 
 const withinHour = (times: readonly Time[], now: Time): readonly Time[] =>
   times.filter((at) => now - at < HOUR)
 
-/** Notes that a host went away at a moment (ms). */
+/** Records that a host disconnected at `now`. */
 export const noteGone = ({ goneAt }: Pick<World, 'goneAt'>, id: HostId, now: Time): void =>
   void goneAt.set(id, [...withinHour(goneAt.get(id) ?? [], now), now])
 
 /**
- * When a host went away within the last hour, where that was so often that it flaps: what it will be in a
- * minute nobody can say. Else empty.
+ * Returns a host's disconnect times in the last hour if there were enough to count as flapping, otherwise an
+ * empty list.
  */
 export const flapsOf = ({ goneAt }: Pick<World, 'goneAt'>, id: HostId, now: Time): readonly Time[] => {
   const times = withinHour(goneAt.get(id) ?? [], now)

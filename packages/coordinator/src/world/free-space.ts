@@ -2,14 +2,14 @@ import type { HostId, Time } from '@drover/protocol'
 import type { Db } from '../store/db.ts'
 import { readSetting, type Setting } from '../store/settings.ts'
 
-/** When it was looked at (ms), and what the disk of k3s's data had left then, in MB. */
+/** A sample's time in milliseconds, and the free space on k3s's data disk in MB. */
 export type FreeSpace = readonly [at: Time, freeMb: number]
 
 type Known = ReadonlyMap<HostId, readonly FreeSpace[]>
 
 const KEY = 'free-space'
 
-/** What was stored of each host's disk. */
+/** Reads the stored free-space samples of all hosts. */
 export const readFreeSpace = async (db: Db): Promise<Known> =>
   new Map(
     Object.entries((await readSetting<Record<string, readonly FreeSpace[]>>(db, KEY)) ?? {}) as [
@@ -18,5 +18,7 @@ export const readFreeSpace = async (db: Db): Promise<Known> =>
     ][],
   )
 
-/** How it is stored: all hosts together, since it changes once a day. */
+/**
+ * Builds the one setting that holds all hosts' samples, which is fine because they change only once a day.
+ */
 export const settingOf = (known: Known): Setting => ({ key: KEY, value: Object.fromEntries(known) })

@@ -29,7 +29,10 @@ const settings = ({ config, firewall, schedule, manifests }: ToldFacts): Partial
   ),
 })
 
-/** What a plan could have changed on a host, from its last report. Health is left out: status shows that. */
+/**
+ * Summarizes the parts of a host that a plan could have changed, from its last report. Health is left out,
+ * because the status shows it.
+ */
 export const summarizeHost = ({ facts }: HostRow): HostSummary => {
   if (facts === null) return {}
   const reported = facts.value.facts

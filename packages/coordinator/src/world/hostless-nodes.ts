@@ -4,8 +4,8 @@ import { seenByServers } from './view.ts'
 import { membersOf, type World } from './world.ts'
 
 /**
- * The Nodes of a cluster that belong to none of its hosts, by name: of machines that are gone, or that
- * somebody else added.
+ * Returns the Kubernetes Nodes that match none of a cluster's hosts, sorted by name. Their machines are gone
+ * or were added outside Drover.
  */
 export const hostlessNodes = (world: World, cluster: ClusterRow): readonly NodeSeen[] => {
   const hosts = new Set(membersOf(world, cluster.settled.roles).map(({ name }) => name))
@@ -14,7 +14,10 @@ export const hostlessNodes = (world: World, cluster: ClusterRow): readonly NodeS
     .toSorted((a, b) => byName(a.name, b.name))
 }
 
-/** Names of those of them that are servers on etcd: k3s waits for them before it changes encryption keys. */
+/**
+ * Returns the names of the hostless Nodes that are etcd servers. k3s waits for them before it rotates
+ * encryption keys.
+ */
 export const hostlessServers = (world: World, cluster: ClusterRow): readonly string[] =>
   hostlessNodes(world, cluster)
     .filter(({ etcdIsVoter }) => etcdIsVoter !== undefined)

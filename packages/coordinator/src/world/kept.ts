@@ -1,6 +1,9 @@
 import type { Time } from '@drover/protocol'
 
-/** What was made last, from which objects, and from when until when (ms) the same would be made of them. */
+/**
+ * A cached value, the objects that it was computed from, and the period in milliseconds for which it is
+ * valid.
+ */
 export type Kept<T> = {
   readonly sources: readonly unknown[]
   readonly from: Time
@@ -8,7 +11,7 @@ export type Kept<T> = {
   readonly made: T
 }
 
-/** What was made before, where its sources are the same objects and its time is not over; null where not. */
+/** Returns the entry if its sources are the same objects and `now` is within its period, otherwise null. */
 export const stillGood = <T>(
   before: Kept<T> | undefined,
   sources: readonly unknown[],

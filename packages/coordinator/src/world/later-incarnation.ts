@@ -4,8 +4,8 @@ import type { Named } from './token-holders.ts'
 import { openRequests, type World } from './world.ts'
 
 /**
- * The incarnation that a host reports for a cluster; 0 if it isn't in that cluster. It is higher than the
- * database's where a snapshot was restored after the coordinator's backup was made.
+ * Returns the incarnation that a host reports for a cluster, or 0 if it isn't in that cluster. It is higher
+ * than the database's if a snapshot was restored after the database backup was made.
  */
 export const incarnationOn = ({ hosts }: World, cluster: string, host: HostId): number => {
   const claim = hosts.get(host)?.facts?.value.facts.claim
@@ -13,8 +13,8 @@ export const incarnationOn = ({ hosts }: World, cluster: string, host: HostId): 
 }
 
 /**
- * The settled choices in the later incarnation that all of their servers report. All must agree, because a
- * server of an earlier incarnation would lose its data.
+ * Returns the resolved config with the later incarnation that all its servers report. All must agree, because
+ * a server of an earlier incarnation would lose its data.
  */
 export const withHostIncarnation = (world: World, { name, settled }: Named): Settled => {
   const servers = (Object.keys(settled.roles) as HostId[]).filter((id) => settled.roles[id] === 'server')
@@ -22,7 +22,9 @@ export const withHostIncarnation = (world: World, { name, settled }: Named): Set
   return others.length === 0 && incarnation > settled.incarnation ? { ...settled, incarnation } : settled
 }
 
-/** The incarnation that an order names. An approved deletion means the cluster in any incarnation. */
+/**
+ * Returns the incarnation to put in an order. An approved deletion applies to the cluster in any incarnation.
+ */
 export const orderIncarnation = (world: World, { name, settled }: Named, host: HostId): number => {
   const approved = world.known.approved.get(name)?.content.requests ?? []
   const requests = openRequests(world, name).filter(({ id }) => approved.includes(id))

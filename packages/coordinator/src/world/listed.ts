@@ -9,7 +9,7 @@ import {
 } from '@drover/protocol'
 import { isHeard, type World } from './world.ts'
 
-/** What the members that vote list, by the host's node address; null where none of them tells. */
+/** The etcd member list as voters report it, by node address. Null if no voter reports one. */
 export type Listing = ReadonlyMap<string, HostFacts['listed']> | null
 
 const HOST_OF = /^https?:\/\/(?:\[([^\]]+)\]|([^:/[\]]+)):[0-9]+$/
@@ -21,7 +21,7 @@ const canonical = (text: string): string => {
 
 type Told = { readonly seenAt: number; readonly members: NonNullable<EtcdFact['members']> }
 
-/** The member list that a host tells, if it is a connected one that votes. */
+/** Returns the etcd member list that a host reports, if it is a connected voter. */
 const toldBy = (world: World, id: HostId): readonly Told[] => {
   const host = world.hosts.get(id)
   const facts = host?.facts ?? null
@@ -33,8 +33,8 @@ const toldBy = (world: World, id: HostId): readonly Told[] => {
 type Listed = readonly (readonly [address: string, HostFacts['listed']])[]
 
 /**
- * Who was given a vote since then: a promotion ends once its server lists the voter, which is a word as good
- * as its next facts and comes before them.
+ * Returns the members promoted since a time. A promotion only ends once its server lists the voter, so its
+ * result is as reliable as the next facts and arrives sooner.
  */
 const promotedSince = (world: World, { node }: Pick<Settled, 'node'>, time: number): Listed =>
   [...world.orders.values()].flatMap(({ kind, state, endedAt, change }) => {
@@ -43,7 +43,7 @@ const promotedSince = (world: World, { node }: Pick<Settled, 'node'>, time: numb
     return isNews && ip !== undefined ? [[canonical(ip), 'voter'] as const] : []
   })
 
-/** The newest member list that a connected server which votes has told; null where none has. */
+/** Returns the newest etcd member list reported by a connected voter, or null if there is none. */
 export const readListing = (world: World, settled: Pick<Settled, 'roles' | 'node'>): Listing => {
   const { roles } = settled
   const told = (Object.keys(roles) as HostId[]).flatMap((id) =>
@@ -58,6 +58,6 @@ export const readListing = (world: World, settled: Pick<Settled, 'roles' | 'node
   return new Map([...at, ...promotedSince(world, settled, newest.seenAt)])
 }
 
-/** What is listed of a host with this node address; nothing where no list is known. */
+/** Returns the etcd membership of the host with this node address. Empty if no member list is known. */
 export const listedAt = (listing: Listing, ip: string | undefined): Pick<HostView['heard'], 'listed'> =>
   listing === null || ip === undefined ? {} : { listed: listing.get(canonical(ip)) ?? 'none' }

@@ -3,12 +3,13 @@ import { type CopyFile, copyKey, readCopies } from '../store/copies.ts'
 import type { Db } from '../store/db.ts'
 import type { OpenWorld } from './world.ts'
 
-/** What lies in the store of copies. */
+/** The part of the backup store that lists its files. */
 export type CopyFiles = { readonly list: () => Promise<readonly CopyFile[]> }
 
 /**
- * Sorts the stored copies into those of the latest cluster of each name and those of all others. A restored
- * database may know no cluster of a name: then the one with the newest copy counts as the latest.
+ * Loads the stored backups into the state, separating those of the latest cluster with each name from all
+ * others. If a restored database knows no cluster with a name, the one with the newest backup counts as the
+ * latest.
  */
 export const loadCopies = async (db: Db, world: OpenWorld, store: CopyFiles): Promise<void> => {
   const files = await store.list()

@@ -14,8 +14,8 @@ import { emptyWorld, type OpenWorld, type World } from './world.ts'
 const RECENT = 600_000
 
 /**
- * What was told of a host, as if now at the latest: where the clock was set back between two starts, nothing
- * newer would count until it has caught up.
+ * Clamps a host's report times to now. If the clock was set back between two starts, newer reports would
+ * otherwise not count until it caught up.
  */
 const notLater = (host: HostRow, now: Time): HostRow => {
   const { facts, inventory } = host
@@ -30,15 +30,15 @@ const notLater = (host: HostRow, now: Time): HostRow => {
   }
 }
 
-/** An order that has ended, as if now at the latest; before the last word of its host where that came later. */
+/** Clamps an order's end time to now, and keeps it before its host's last report if that came later. */
 const endedBy = ({ endedAt, host }: OrderRow, toldAt: ReadonlyMap<HostId, Time>, now: Time): Time | null => {
   if (endedAt === null || endedAt < now) return endedAt
   return (toldAt.get(host) ?? 0) > endedAt ? now - 1 : now
 }
 
 /**
- * None has come back yet; how long it had been there before nobody knows, so that it counts as away from now
- * on. Gives when each told its facts last, by the clock of that time.
+ * Loads all hosts as offline since now, because none has reconnected yet and their earlier state is unknown.
+ * Returns each host's last report time, unclamped.
  */
 const loadHosts = async (db: Db, world: OpenWorld, now: Time): Promise<ReadonlyMap<HostId, Time>> => {
   const hosts = (await readHosts(db)).filter(({ state }) => state !== 'revoked')
@@ -50,7 +50,7 @@ const loadHosts = async (db: Db, world: OpenWorld, now: Time): Promise<ReadonlyM
   return new Map(hosts.map(({ id, facts }) => [id, facts?.seenAt ?? 0]))
 }
 
-/** Reads the world once, at start; from then on it is patched after each commit. */
+/** Loads the fleet state once at startup. After that, it is patched after each commit. */
 export const loadWorld = async (db: Db, now: Time, copies: CopyFiles): Promise<World> => {
   const world = emptyWorld()
   const toldAt = await loadHosts(db, world, now)

@@ -13,7 +13,10 @@ const waysOut = ({
   }
 }
 
-/** The compact digest that rules read, as old as its oldest section; null until every section has been seen. */
+/**
+ * Condenses a host's inventory into the measurements that rules read, dated by its oldest section. Returns
+ * null until every section has been reported.
+ */
 export const measuredOf = (inventory: StoredInventory, clockOffsetMs: number): Fact<Measured> | null => {
   const { hardware, network, state } = inventory.sections
   if (hardware === undefined || network === undefined || state === undefined) return null
@@ -40,7 +43,7 @@ export const measuredOf = (inventory: StoredInventory, clockOffsetMs: number): F
   return { value, seenAt: Math.min(...seen) }
 }
 
-/** A Node's state in the words of the view. */
+/** Maps a Kubernetes Node to the state that the planner uses. */
 export const nodeState = (node: NodeSeen | undefined): 'absent' | 'notReady' | 'ready' | 'cordoned' => {
   if (node === undefined) return 'absent'
   if (node.cordoned) return 'cordoned'

@@ -1,4 +1,4 @@
 import type { World } from './world.ts'
 
-/** A host's name for people, its id where it is gone. */
+/** Returns a host's display name, or its id if the host has been removed. */
 export const nameOf = (world: World, id: string): string => world.hosts.get(id as never)?.name ?? id

@@ -5,10 +5,10 @@ import type { Changes, Rows } from '../store/changes.ts'
 import type { OrderRow } from '../store/orders.ts'
 import type { OpenWorld, World } from './world.ts'
 
-/** Of this the world holds nothing. */
+/** The patch for changes that have no in-memory counterpart. */
 const stored = (): void => undefined
 
-/** A new cluster has no copies. Those of a deleted cluster of its name stay with that cluster's UID. */
+/** A new cluster has no backups. Those of a deleted cluster with its name stay with that cluster's UID. */
 const takeName = ({ copies, copyOwners, earlierCopies }: OpenWorld, cluster: Rows['clusters']): void => {
   const uid = copyOwners.get(cluster.name) ?? cluster.uid
   copyOwners.set(cluster.name, cluster.uid)
@@ -20,7 +20,7 @@ const takeName = ({ copies, copyOwners, earlierCopies }: OpenWorld, cluster: Row
     }
 }
 
-/** What the world holds of each noun that can be changed. */
+/** How each kind of change is applied to the in-memory state. */
 const PATCHES: { readonly [N in keyof Rows]: (world: OpenWorld, row: Rows[N]) => void } = {
   tokenUses: stored,
   approvals: stored,
@@ -45,7 +45,7 @@ const PATCHES: { readonly [N in keyof Rows]: (world: OpenWorld, row: Rows[N]) =>
     takeName(world, cluster)
   },
   runs: ({ runs }, run) => {
-    // A report may still come for a run that another one has taken the place of.
+    // A report may still arrive for a run that has been superseded.
     const isNewest = run.endedAt === null || (runs.get(run.cluster)?.id ?? run.id) === run.id
     if (isNewest) runs.set(run.cluster, run)
   },
@@ -87,19 +87,19 @@ const patch = <N extends keyof Rows>(world: OpenWorld, noun: N, rows: readonly R
   for (const row of rows) PATCHES[noun](world, row)
 }
 
-/** Whoever else reads the world cannot change what is stored. */
+/** Only this file may mutate the stored parts of the state. All other code sees them as read-only. */
 const opened = (world: World): OpenWorld => world as OpenWorld
 
 /**
- * Takes changes over into the world. After their commit `commit` does so; by itself it is for what is not
- * worth one, and is as it was stored last when the coordinator starts again.
+ * Applies changes to the in-memory state; `commit` calls it after storing them. Call it directly only for
+ * changes that aren't worth a commit, because a restart reverts them.
  */
 export const patchWorld = (world: World, changes: Changes): void => {
   for (const noun of NOUNS) patch(opened(world), noun, changes[noun] ?? [])
   for (const { id } of changes.hosts ?? []) for (const watcher of world.hostWatchers) watcher(id)
 }
 
-/** Lets go of orders that nothing asks for any more; they stay stored. */
+/** Evicts orders that are no longer needed from memory. They stay in the database. */
 export const forgetOrders = (world: World, isOver: (order: OrderRow) => boolean): void => {
   const { orders } = opened(world)
   for (const [id, order] of orders) if (isOver(order)) orders.delete(id)

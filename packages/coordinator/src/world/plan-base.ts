@@ -3,13 +3,14 @@ import type { ForecastRow } from '../store/forecasts.ts'
 import type { World } from './world.ts'
 
 /**
- * Whether another plan of the cluster was approved after this one was made. An approval stores the plan's
- * spec and choices as a whole, so approving this one would undo the other.
+ * Whether another plan for the cluster was approved after this one was created. An approval stores the plan's
+ * whole spec and resolved config, so approving this one would undo the other.
  */
 export const isOutOfDate = ({ clusters, runs }: World, plan: ForecastRow): boolean => {
   const cluster = clusters.get(plan.cluster)
   if (plan.base !== null && plan.base !== baseOf(cluster)) return true
-  // Times decide only without a revision: for plans of 0.1.0, and where the cluster came and went meanwhile.
+  // Fall back to timestamps only without a base revision: for plans of 0.1.0, or if the cluster was created
+  // and deleted meanwhile.
   return (
     (plan.base === null || cluster === undefined) &&
     (runs.get(plan.cluster)?.startedAt ?? 0) > plan.created_at

@@ -3,17 +3,20 @@ import { type Finding, type HostId, say, type Time } from '@drover/protocol'
 /** The key of {@link RestoreRecord} in the `setting` table. */
 export const RESTORE_SETTING = 'restore'
 
-/** What is compared of a host, as text, by the name that people see. A value that is absent is "none". */
+/**
+ * The properties of a host that are compared after a database restore, as text by display name. A missing
+ * value means "none".
+ */
 export type HostSummary = Readonly<Record<string, string>>
 
-/** The last time that the coordinator found its database to be an older copy. */
+/** Records the last time that the coordinator found its database to be an older backup. */
 export type RestoreRecord = {
   readonly since: Time
-  /** The host that showed it; null for a file that is marked as a backup. */
+  /** The host whose handshake revealed it, or null if the file was marked as a backup. */
   readonly detectedBy: string | null
-  /** The highest epoch in which another coordinator, or an earlier life of this one, gave orders. */
+  /** The highest epoch in which another coordinator, or an earlier start of this one, sent orders. */
   readonly epochSeen: number
-  /** The hosts as the backup has them. Emptied by the confirmation. */
+  /** The hosts as the backup has them. Emptied when the restore is confirmed. */
   readonly hosts: Readonly<Record<string, HostSummary>>
   readonly confirmed: { readonly by: string; readonly at: Time } | null
 }
@@ -29,7 +32,7 @@ export type TokenRead = {
   readonly result: 'taken' | { readonly error: string } | null
 }
 
-/** What the coordinator knows about being restored. Only `restore` is stored. */
+/** The state of recovery from a database restore. Only `restore` is stored. */
 export type RecoveryState = {
   restore: RestoreRecord | null
   /** By cluster name. */
@@ -40,6 +43,6 @@ export type RecoveryState = {
 export const isHeldAfterRestore = ({ recovery }: { readonly recovery: RecoveryState }): boolean =>
   recovery.restore?.confirmed === null
 
-/** The finding that names the command which ends the hold; none without a hold. */
+/** Returns the finding that names the command to end the restore hold, or none if there is no hold. */
 export const findRestoreHold = (world: { readonly recovery: RecoveryState }): readonly Finding[] =>
   isHeldAfterRestore(world) ? [{ level: 'asks', said: say('finding.restore-unconfirmed'), on: [] }] : []

@@ -5,9 +5,8 @@ import type { World } from './world.ts'
 const STALLED_AFTER_MS = 60_000
 
 /**
- * Whether the active run of a cluster isn't getting anywhere for now: it waits for its window, or has been
- * waiting for a minute with no step running on a connected host. That can last long, so backups go on
- * meanwhile.
+ * Whether a cluster's active run is making no progress: it waits for its upgrade window, or has waited for a
+ * minute with no step running on a connected host. That can last long, so backups continue meanwhile.
  */
 export const isRunStalled = (world: World, cluster: string, now: Time): boolean => {
   if (awaitsWindow(world, cluster)) return true

@@ -5,8 +5,8 @@ import { seenByServers } from './view.ts'
 import type { World } from './world.ts'
 
 /**
- * Who of a host's cluster still hears of it at a moment (ms) although its Drover agent may be silent: its
- * Node is Ready, or the other members reach its etcd. Null: nobody does.
+ * Returns the evidence that a host is alive even if its Drover agent is unreachable: its Node is Ready
+ * (`node`), or other members reach its etcd (`member`). Null if there is none.
  */
 export const stillHeard = (
   world: World,

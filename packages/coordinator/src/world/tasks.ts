@@ -15,7 +15,7 @@ export type TaskStatus = {
   state: 'idle' | 'running' | 'held'
   nextRunAt: Time
   lastRun: { readonly at: Time; readonly durationMs: number } | null
-  /** Stays after the task has recovered. */
+  /** Kept after the task has recovered. */
   lastError: { readonly at: Time; readonly cluster: string | null; readonly message: string } | null
   /** By cluster name; null for a task that doesn't run per cluster. */
   readonly failures: Map<string | null, TaskFailure>
@@ -23,13 +23,12 @@ export type TaskStatus = {
 
 type WithTasks = { readonly tasks: ReadonlyMap<string, TaskStatus> }
 
-/** The tasks that approve plans on their own. Their failures are shown as findings of the cluster. */
+/** The tasks that approve plans automatically. Their failures are shown as findings of the cluster. */
 export const POLICY_TASKS = ['repair', 'catch-up', 'renew-certificates'] as const
 
-/** See {@link POLICY_TASKS}. */
 export type PolicyTask = (typeof POLICY_TASKS)[number]
 
-/** Why a policy can't act on a cluster at present, if it can't. */
+/** Returns why a policy currently can't act on a cluster, or undefined if it can. */
 export const policyFailure = ({ tasks }: WithTasks, task: PolicyTask, cluster: string): string | undefined =>
   tasks.get(task)?.failures.get(cluster)?.message
 

@@ -3,7 +3,7 @@ import { DATASTORE_KINDS, IN_DATASTORE } from '../core/planner/rotations/held.ts
 import type { HostRow } from '../store/hosts.ts'
 import { isCloned, membersOf, type World } from './world.ts'
 
-/** A cluster, or a plan for one. */
+/** The name and resolved config of a cluster, or of a plan for one. */
 export type Named = { readonly name: string; readonly settled: Settled }
 
 /** A host on which k3s has run for a cluster, and the revisions of the tokens and keys that it has. */
@@ -56,7 +56,9 @@ export const serverToUpdate = (holders: readonly TokenHolder[]): string | undefi
     ? undefined
     : holders.find((holder) => holder.role === 'server' && holder.isOnline)?.host.name
 
-/** The settled choices with every rotation that these revisions show. No count goes down. */
+/**
+ * Returns the resolved config with every rotation that the hosts' revisions show. No count is ever lowered.
+ */
 export const withRotations = (settled: Settled, all: readonly Held[]): Settled => {
   const kinds = [
     ...DATASTORE_KINDS.map((kind) => [kind, IN_DATASTORE[kind].stages] as const),

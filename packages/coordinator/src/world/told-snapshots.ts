@@ -3,11 +3,14 @@ import type { HeldSnapshot } from '../core/copies/choose-copies.ts'
 import type { ClusterRow } from '../store/clusters.ts'
 import type { World } from './world.ts'
 
-/** The snapshots that a host told of. */
+/** Returns the snapshots that a host has reported. */
 export const snapshotsOn = ({ hosts }: Pick<World, 'hosts'>, host: HostId): readonly SnapshotFact[] =>
   hosts.get(host)?.facts?.value.facts.snapshots ?? []
 
-/** How many servers of its cluster tell of a snapshot of this name: on etcd each takes its own of one time. */
+/**
+ * Counts the cluster's servers that report a snapshot with this name. On etcd, each server takes its own at a
+ * scheduled time.
+ */
 export const serversThatTold = (
   world: Pick<World, 'hosts' | 'clusters'>,
   { cluster, name, incarnation }: Pick<Snapshot, 'cluster' | 'name' | 'incarnation'>,
@@ -15,12 +18,12 @@ export const serversThatTold = (
   const row = world.clusters.get(cluster)
   const told = row === undefined ? [] : toldSnapshots(world, row)
   const same = told.filter(({ snapshot }) => snapshot.name === name && snapshot.incarnation === incarnation)
-  return new Set(same.map(({ host }) => host)).size // one may tell of a name twice
+  return new Set(same.map(({ host }) => host)).size // A server may report the same name twice.
 }
 
 /**
- * The snapshots of a cluster, as its servers tell of them. An agent never takes any: whatever it says of them
- * is not believed, or it could displace good copies and be given the key that opens them.
+ * Returns a cluster's snapshots as its servers report them. Agent nodes take none, and their reports are
+ * ignored: otherwise one could displace good backups and be sent the key that decrypts them.
  */
 export const toldSnapshots = (
   world: Pick<World, 'hosts'>,

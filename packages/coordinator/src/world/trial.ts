@@ -1,8 +1,8 @@
 import type { HostId, Said, Time, Witness } from '@drover/protocol'
 
 /**
- * One witness asked to dial a host: when, at which address, which ports, and what it reached; `id` null: to
- * be asked once more.
+ * A probe requested from one prober: its time, target address and ports, and the ports reached. A null `id`
+ * means that it must be retried.
  */
 export type Asked = {
   readonly id: string | null
@@ -14,8 +14,8 @@ export type Asked = {
 }
 
 /**
- * Firewall rules that are on trial on a host, and what is known of them from outside. Kept in memory alone:
- * after a restart witnesses are asked anew.
+ * The firewall rules on trial on a host, and the probe results so far. It is kept only in memory, so probes
+ * are repeated after a restart.
  */
 export type Trial = {
   readonly cluster: string
@@ -26,17 +26,17 @@ export type Trial = {
   readonly doubt: Said | null
 }
 
-/** Trials by host. */
+/** Firewall trials by host. */
 export type Trials = Map<HostId, Trial>
 
-/** How long an answer may take before another witness is asked. */
+/** How long a prober may take to respond before another one is used. */
 export const PATIENCE_MS = 10_000
 
-/** True while an answer may still come, or the question has still to be put again. */
+/** Whether a probe's result may still arrive, or the probe still has to be retried. */
 export const isPending = ({ id, at, reached }: Asked, now: Time): boolean =>
   reached === null && (id === null || now - at < PATIENCE_MS)
 
-/** Forgets the trials of a cluster, with every doubt: a person wants it to go on. */
+/** Clears a cluster's firewall trials, including doubted ones, when the operator chooses to continue. */
 export const forgetTrials = (trials: Trials, cluster: string): void => {
   for (const [host, trial] of trials) if (trial.cluster === cluster) trials.delete(host)
 }

@@ -7,7 +7,7 @@ const triedBy = ({ attempt, state }: OrderRow, before: Tried | undefined): Tried
   return { sent: attempt, said: isRefused ? state.message : (before?.said ?? null) }
 }
 
-/** What became of the actions of a cluster that were sent lately, by their keys. */
+/** Returns the attempt count and last error of a cluster's recently sent actions, by action key. */
 export const triedIn = ({ orders }: World, cluster: string): NonNullable<PlanInput['tried']> => {
   const tried: Record<string, Tried> = {}
   for (const order of orders.values())

@@ -9,7 +9,7 @@ const [ONE, TWO, WORKER] = ['h-aaaaaaaaaaaaaaaa', 'h-bbbbbbbbbbbbbbbb', 'h-ccccc
 const NODE = { name: 'one', ready: true, cordoned: false, version: 'v1.36.2+k3s1', ip: '10.0.0.11' }
 type Seen = { readonly at: number; readonly sight: StoredSight | null; readonly online?: boolean }
 
-/** What the cluster looks like from what two servers said. */
+/** Returns the API and Node state derived from two servers' reports. */
 const seen = (one: Seen, two: Seen): { api: unknown; node: unknown } => {
   const world = emptyWorld()
   world.clusters.set('home', {

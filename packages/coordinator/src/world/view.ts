@@ -26,13 +26,13 @@ type Nodes = Readonly<Record<string, NodeSeen>>
 type ClusterSight = {
   readonly ready: Fact<boolean>
   readonly nodes: Nodes | null
-  /** By the word of the server that changes labels: others look at these less often. */
+  /** The Nodes as reported by the server that manages labels. Other servers refresh labels less often. */
   readonly labelled: Nodes | null
 } | null
 
 /**
- * The compact view of a cluster. Candidates are all hosts that their join token lets into it (for a forecast)
- * or the members alone.
+ * Builds the planner's compact view of a cluster. It covers either the members only or, for a new plan, all
+ * hosts whose join token allows this cluster.
  */
 export const viewOf = (
   world: World,
@@ -73,11 +73,14 @@ export const viewOf = (
   }
 }
 
-/** etcd knows a host at the address in its settings: a new one comes there only once the old member is out. */
+/**
+ * etcd knows a host by the address in its k3s config. A new address is only written there once the old member
+ * is removed.
+ */
 const memberAddress = ({ id, facts }: HostRow, node: Settled['node']): string | undefined =>
   nodeIpIn(facts?.value.facts.config?.text ?? '') ?? node[id]?.ip
 
-/** Hosts that were taken out as gone for good: one that comes back has to be cleaned. */
+/** Returns the hosts that were removed as permanently lost. One that comes back has to be cleaned up. */
 const lostBeside = (world: World, cluster: string): readonly HostRow[] => {
   const { lost = {}, roles = {} } = world.clusters.get(cluster)?.settled ?? {}
   return Object.keys(lost).flatMap((id) =>
@@ -85,7 +88,7 @@ const lostBeside = (world: World, cluster: string): readonly HostRow[] => {
   )
 }
 
-/** Who leads etcd, by the newest word of a server that knows. */
+/** Returns the etcd leader, according to the newest server report that names one. */
 const leaderIn = (
   world: World,
   roles: Readonly<Record<string, 'server' | 'agent'>>,
@@ -106,7 +109,7 @@ const leaderIn = (
   }
 }
 
-/** Told only where there is one: else the servers' word of their CA is no news. */
+/** These facts are only set when a server disagrees about the CA or has yet to report it. */
 const otherIn = ({ other, awaited }: ClusterCa, now: Time): Pick<View['facts'], 'otherCa' | 'awaitedCa'> => ({
   ...(other === null ? {} : { otherCa: { value: other, seenAt: now } }),
   ...(awaited === null ? {} : { awaitedCa: { value: awaited, seenAt: now } }),
@@ -119,8 +122,9 @@ const mayJoin = (host: HostRow, cluster: string): boolean =>
   host.clusterLimit === null || host.clusterLimit === cluster
 
 /**
- * What the servers say: the API is ready where any that is connected said so not long before the newest word
- * of all; how the Nodes are is told by the newest that knows. A server that is only starting knows neither.
+ * Combines the servers' reports. The API is ready if any connected server said so shortly before the newest
+ * report, and the Nodes come from the newest report that has them. A server that is still starting reports
+ * neither.
  */
 const clusterSight = (world: World, { roles, seed }: Pick<Settled, 'roles' | 'seed'>): ClusterSight => {
   const servers = Object.entries(roles).filter(([, role]) => role === 'server')
@@ -146,13 +150,16 @@ const clusterSight = (world: World, { roles, seed }: Pick<Settled, 'roles' | 'se
 
 type Told = { readonly id: string; readonly capability: number; readonly value: StoredFacts['value'] }
 
-/** The first server, else another one whose Drover agent knows of labels: as rules choose who changes them. */
+/**
+ * Uses the first server's Nodes, or else those of another server whose Drover agent supports labels. Rules
+ * choose the server that changes labels the same way.
+ */
 const labelledBy = (told: readonly Told[], seed: HostId): Nodes | null => {
   const able = told.filter(({ capability }) => capability >= Capability.nodeLabels)
   return (able.find(({ id }) => id === seed) ?? able[0])?.value.cluster?.nodes ?? null
 }
 
-/** What servers tell of the Node of a name; undefined where there is none, or nobody tells. */
+/** Returns the reported Node with this name, or undefined if there is none or no report. */
 const nodeIn = (nodes: Nodes | null | undefined, name: string): NodeSeen | undefined =>
   nodes && Object.hasOwn(nodes, name) ? nodes[name] : undefined
 
@@ -188,13 +195,13 @@ const hostView = (about: AboutHost): HostView => {
   }
 }
 
-/** What witnesses say against rules on trial; a forecast is made as if nobody had said anything. */
+/** Returns the doubt that probes raised about the firewall rules on trial. New plans ignore it. */
 const doubtOf = ({ trials }: World, { id }: HostRow): Pick<HostView, 'doubt'> => {
   const doubt = trials.get(id)?.doubt ?? null
   return doubt === null ? {} : { doubt }
 }
 
-/** Whether witnesses have come through the rules that are on trial on the host now. */
+/** Returns the firewall rules now on trial on the host if probes have confirmed them. */
 const witnessedOf = ({ trials }: World, { id, facts }: HostRow): Pick<HostView['heard'], 'witnessed'> => {
   if (facts === null) return {}
   const trial = trials.get(id)
@@ -202,7 +209,7 @@ const witnessedOf = ({ trials }: World, { id, facts }: HostRow): Pick<HostView['
   return { witnessed: isWitnessed ? trial.rules : null }
 }
 
-/** What keeps a host from being planned on, whatever is known of it. */
+/** Returns the conditions that exclude a host from planning regardless of its facts. */
 const marksOf = (host: HostRow): Pick<HostView, 'state' | 'clone'> => ({
   ...(host.state === 'active' ? {} : { state: host.state }),
   ...(isCloned(host) ? { clone: true } : {}),
@@ -210,7 +217,10 @@ const marksOf = (host: HostRow): Pick<HostView, 'state' | 'clone'> => ({
 
 const seenIn = onceFor((value: StoredFacts['value']) => seenFacts(value.facts))
 
-/** What rules read of what a host told of itself: most hosts tell the same for days. */
+/**
+ * Returns a host's own facts in the form that rules read. They are cached, because most hosts report the same
+ * for days.
+ */
 export const ownOf = ({ facts }: Pick<HostRow, 'facts'>): Pick<HostView, 'own' | 'seenAt'> =>
   facts === null ? { own: BARE_FACTS, seenAt: null } : { own: seenIn(facts.value), seenAt: facts.seenAt }
 
@@ -227,19 +237,22 @@ const knownMeasured = (
     : { ...measured, value: { ...measured.value, clockOffsetMs } }
 }
 
-/** What the servers of a cluster see of it now: its API, all Nodes by name, and how that of each host is. */
+/**
+ * A cluster as its servers currently observe it: the API's state, all Nodes by name, and each host's Node
+ * state.
+ */
 export type SeenByServers = Pick<View['facts'], 'api'> & {
   readonly nodes: Readonly<Record<string, NodeSeen>>
   readonly nodeOf: (host: HostRow) => HostView['heard']['node']
 }
 
-/** The part of the view that lists are made of; the whole costs much more. */
+/** Returns only the part of the planner's view that lists need, which is much cheaper than the full view. */
 export const seenByServers = (world: World, { settled }: ClusterRow): SeenByServers => {
   const sight = clusterSight(world, settled)
   return { ...apiIn(sight), nodes: sight?.nodes ?? {}, nodeOf: (host) => nodeOf(host, sight).node }
 }
 
-/** How the host's Node is, as the servers see it. */
+/** Returns the state of the host's Node, as the servers report it. */
 const nodeOf = (
   { name }: HostRow,
   sight: ClusterSight,
@@ -255,7 +268,7 @@ const nodeOf = (
   }
 }
 
-/** Names of what is too old to plan on, of one host. */
+/** Returns the names of a host's inventory sections, and `facts`, that are too old to plan on. */
 export const staleOf = (host: HostRow, now: Time): string[] => {
   const sections = Object.entries(host.inventory.seenAt).filter(([, at]) => now - at > STALE_AFTER.inventory)
   const facts = host.facts !== null && now - host.facts.seenAt > STALE_AFTER.host ? ['facts'] : []

@@ -30,28 +30,33 @@ import type { RecoveryState } from './recovery.ts'
 import type { TaskStatus } from './tasks.ts'
 import type { Trials } from './trial.ts'
 
-/** What is known of a host beside what is stored: whether it is connected, since when it is silent, its clock. */
+/**
+ * A host's unstored connection state: whether it is connected, since when that has been so, and its clock
+ * offset.
+ */
 export type HostLive = {
   readonly online: boolean
   readonly onlineAt: Time
-  /** When a host that is not connected was last heard of, where that was before it was given up. */
+  /** When a disconnected host last sent a message, which may be before its session was closed. */
   readonly heardAt?: Time
   readonly clockOffsetMs: number | null
-  /** The boot that the newest session comes from, once it was held against those before. */
+  /** The boot id of the newest session, set once it has been checked for a clone. */
   readonly boot?: string
-  /** For which time it has been asked to tell how it is at the pace of a change of etcd's members. */
+  /**
+   * The period for which the host has been asked to report at the faster rate for etcd membership changes.
+   */
   readonly paced?: { readonly since: Time; readonly until: Time }
 }
 
-/** One probe of the paths between the hosts of a cluster. */
+/** The result of probing the network paths between a cluster's hosts. */
 export type NetworkChecked = Omit<NetworkCheck, 'cluster' | 'findings'> & {
   readonly findings: readonly Finding[]
 }
 
 /**
- * Everything that planning reads, in memory: the database is only read at start. What is stored can only be
- * read here; `commit` changes it there and here. The other maps are of this run of the coordinator alone, and
- * whoever knows something writes it down.
+ * Everything that planning reads, held in memory and loaded from the database at startup. The stored parts
+ * are read-only here, and `commit` changes them in both places. The mutable maps last only as long as this
+ * process, and any code may write to them.
  */
 export type World = {
   readonly hosts: ReadonlyMap<HostId, HostRow>
@@ -61,85 +66,87 @@ export type World = {
   readonly runs: ReadonlyMap<string, RunRow>
   /** Orders that have not ended, and ended ones until their host has reported newer facts. */
   readonly orders: ReadonlyMap<string, OrderRow>
-  /** Requests that are open; the ended ones are in the database alone. */
+  /** Open requests. Closed ones are only in the database. */
   readonly requests: ReadonlyMap<string, RequestRow>
-  /** Since when each wait (by key) of a cluster lasts. */
+  /** The start time of each wait, by cluster and wait key. */
   readonly waiting: ReadonlyMap<string, ReadonlyMap<string, Time>>
-  /** How the newest snapshots on schedule ended, by host: the newest planned time first, of each the last try. */
+  /** Each host's latest scheduled snapshot results, by scheduled time and then by attempt, newest first. */
   readonly firings: ReadonlyMap<HostId, readonly Firing[]>
-  /** Whole copies of snapshots that this coordinator keeps, by cluster and name. */
+  /** The complete snapshot backups that this coordinator stores, by cluster and snapshot name. */
   readonly copies: ReadonlyMap<string, KnownCopy>
-  /** By name, the UID of the cluster that has it or had it last: `copies` are that cluster's. */
+  /** The UID of the cluster that has each name, or had it last. `backups` belong to these clusters. */
   readonly copyOwners: ReadonlyMap<string, string>
-  /** The copies of its predecessors, by UID and name. Nothing prunes them, and no restore picks them. */
+  /**
+   * The backups of earlier clusters whose names were reused, by UID and snapshot name. They are never pruned,
+   * and no restore picks them automatically.
+   */
   readonly earlierCopies: ReadonlyMap<string, EarlierCopy>
   /** Firewall rules on trial, by host. */
   readonly trials: Trials
-  /** Open questions of how long connections take, by id: whom they were put to. */
+  /** The host that each open round-trip probe was sent to, by probe id. */
   readonly roundTrips: Map<string, HostId>
-  /** Open questions of what is at an address, by id: whom they were put to, and the answer; null: none yet. */
+  /** Open address conflict probes by id, with the probing host and its results (null until they arrive). */
   readonly dialled: Map<
     string,
     { readonly host: HostId; readonly results: FromAgent<'probed'>['results'] | null }
   >
-  /** What the hosts of each cluster found when they last probed each other. */
+  /** Each cluster's latest network check result. */
   readonly networkChecks: Map<string, NetworkChecked>
-  /** Tries of copies that are not here yet. */
+  /** Upload attempts for snapshots that aren't backed up yet. */
   readonly copyTries: Map<string, CopyTries>
   /** Why the last upload of a snapshot failed, by cluster. */
   readonly copyErrors: Map<string, string>
-  /** Hosts whose policy or veto forbids copies. */
+  /** Hosts whose policy or veto forbids backup uploads. */
   readonly copyRefusals: Map<HostId, CopyRefusal>
-  /** When each host went away, within the last hour. */
+  /** Each host's disconnect times within the last hour. */
   readonly goneAt: Map<HostId, readonly Time[]>
-  /** What the disks of hosts had left on the last days. */
+  /** Each host's daily free disk space samples. */
   readonly freeSpace: Map<HostId, readonly FreeSpace[]>
   /** The background tasks, by name. */
   readonly tasks: Map<string, TaskStatus>
-  /** Hosts whose newest word is only here yet; see `store-told.ts`. */
+  /** Hosts whose latest report hasn't been flushed to the database yet; see `host-reports.ts`. */
   readonly unstored: Set<HostId>
   readonly recovery: RecoveryState
-  /** Whether the disk refused the last change. */
+  /** Whether the last write failed because the disk is full. */
   readonly disk: { isFull: boolean }
-  /** The last plan of each cluster, for status. */
+  /** Each cluster's last round, for the status. */
   readonly plans: Map<string, Plan>
-  /** Each is told of every host whose record is patched. */
+  /** Callbacks that are called with the id of every host whose row is patched. */
   readonly hostWatchers: Set<(id: HostId) => void>
-  /** What was worked out before, and is held against its source each time. */
+  /** Caches of derived data, each checked against its source on use. */
   readonly known: Known
 }
 
-/** Answers to what is asked again and again; each is good for as long as what it was made of. */
+/** Caches of frequently derived data. An entry is valid for as long as its source is unchanged. */
 export type Known = {
-  /** What plans change, by their id. */
+  /** The changes that each plan makes, by plan id. */
   readonly changes: Map<string, PlanChange>
-  /** The cluster that a host was found in last. */
+  /** The cluster that each host was last found in. */
   readonly clusterOf: Map<HostId, string>
-  /** The members of settled choices, in the order of the hosts. */
+  /** The member ids of each resolved config, in host order. */
   readonly members: WeakMap<Settled['roles'], readonly HostId[]>
-  /** The content of the forecast that a cluster's run carries out. */
+  /** The parsed plan that each cluster's run is executing. */
   readonly approved: Map<string, { readonly id: string; readonly content: Forecast }>
-  /** What rules read of a host's inventory: most hosts tell the same for days. */
+  /** The measurements derived from each inventory. Most hosts report the same for days. */
   readonly measured: WeakMap<StoredInventory, Fact<Measured> | null>
-  /** How each cluster was shown last: from what, and from when until when (ms) that holds. */
+  /** The last API view of each cluster, with its sources and validity period. */
   readonly shown: Map<string, Kept<Cluster>>
-  /** The same of hosts, and of what the servers of each cluster say of its Nodes. */
+  /** The last API view of each host and, in `observations`, the validity of each cluster's Node reports. */
   readonly hosts: Map<HostId, Kept<Host>>
   readonly sights: Map<string, Kept<null>>
-  /** The steps of runs that are over, as they are shown, by the run's id. */
+  /** The API views of finished runs' steps, by run id. */
   readonly steps: Map<string, RunShown['orders']>
-  /** What schedules say, by their text. */
+  /** Parsed schedules, by their text. */
   readonly schedules: Map<string, readonly Schedule[]>
-  /** By cron line and time zone: between which two times nothing is planned. */
+  /** The interval in which no job is due, by cron expression and time zone. */
   readonly due: Map<string, { readonly from: Time; readonly next: Time | null }>
 }
 
-/** The world for those who fill it: `load.ts` at start, `patch-world.ts` from then on, and tests. */
+/** The fleet state with all maps writable, for `load.ts`, `patch-state.ts` and tests. */
 export type OpenWorld = {
   readonly [N in keyof World]: World[N] extends ReadonlyMap<infer K, infer V> ? Map<K, V> : World[N]
 }
 
-/** An empty world. */
 export const emptyWorld = (): OpenWorld => ({
   hosts: new Map(),
   live: new Map(),
@@ -183,15 +190,15 @@ export const emptyWorld = (): OpenWorld => ({
 })
 
 /**
- * True for a host that is connected and has told how it is since it booted: what it told before is no word of
- * now.
+ * Whether a host is connected and has reported facts since its last boot. Facts from before a reboot are out
+ * of date.
  */
 export const isHeard = ({ live }: World, { id, facts }: HostRow): boolean => {
   const { online, boot } = live.get(id) ?? {}
   return online === true && (facts?.boot === undefined || boot === undefined || facts.boot === boot)
 }
 
-/** The cluster that an approval gave a host to, or null. */
+/** Returns the cluster in which a host has a role, or null. */
 export const clusterOf = ({ clusters, known }: World, host: HostId): ClusterRow | null => {
   const before = clusters.get(known.clusterOf.get(host) ?? '')
   if (before !== undefined && Object.hasOwn(before.settled.roles, host)) return before
@@ -203,19 +210,19 @@ export const clusterOf = ({ clusters, known }: World, host: HostId): ClusterRow 
   return null
 }
 
-/** The hosts that have a role, in the order in which all hosts are known. */
+/** Returns the hosts that have a role, in the order of the state's host map. */
 export const membersOf = ({ hosts, known }: World, roles: Settled['roles']): readonly HostRow[] => {
   const ids = known.members.get(roles) ?? [...hosts.keys()].filter((id) => Object.hasOwn(roles, id))
   if (ids.length === Object.keys(roles).length) known.members.set(roles, ids)
   return ids.flatMap((id) => hosts.get(id) ?? [])
 }
 
-/** Two machines hold the key of this host, and nobody has said yet which one it is. */
+/** Whether two machines share this host's key and the operator hasn't yet confirmed which one is real. */
 export const isCloned = (host: HostRow): boolean => host.findings.some(({ code }) => code === 'host.clone')
 
 /**
- * The host of this name that is not revoked, or null. Its ID will do too: a host knows that of itself, but
- * not the name that it was given here.
+ * Finds a host that isn't revoked by name, or returns null. Its id works too, because a host knows its own id
+ * but not the name that it was given here.
  */
 export const hostByName = (world: World, name: string): HostRow | null => {
   for (const host of world.hosts.values()) if (host.name === name && host.state !== 'revoked') return host
@@ -223,12 +230,14 @@ export const hostByName = (world: World, name: string): HostRow | null => {
   return host === undefined || host.state === 'revoked' ? null : host
 }
 
-/** True for an order that only copies: no plan made it, so none waits for it. */
+/**
+ * Whether an order only uploads a backup. No plan creates such orders, so the planner doesn't wait for them.
+ */
 export const isCopyOrder = ({ kind }: Pick<OrderRow, 'kind'>): boolean => kind === 'snapshot.copy'
 
 /**
- * Orders of a cluster as the planner takes them: an ended one counts until its host has newer facts, and an
- * abandoned one only while it may still be running.
+ * Returns a cluster's orders that the planner counts as open. An ended one counts until its host has reported
+ * newer facts, and an abandoned one only while it may still be running.
  */
 export const openOrders = (world: World, cluster: string): OpenOrder[] =>
   [...world.orders.values()]
@@ -246,6 +255,5 @@ export const openOrders = (world: World, cluster: string): OpenOrder[] =>
       endedAt: order.endedAt,
     }))
 
-/** Requests of a cluster that are open. */
 export const openRequests = (world: World, cluster: string): RequestRow[] =>
   [...world.requests.values()].filter((request) => request.cluster === cluster && request.state === 'open')

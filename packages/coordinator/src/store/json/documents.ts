@@ -25,7 +25,7 @@ const [textOrNull, numberOrNull] = [text.nullable(), number.nullable()]
 
 const document = <T>(name: string, schema: z.ZodType<T>): Document<T> => ({ name, schema })
 
-/** What an older agent didn't report gets its default, as on the wire. */
+/** Facts that an older agent didn't report get their defaults, as on the wire. */
 const facts = z.object({
   value: z.object({
     facts: shapeOf(HostFactsMessageSchema.shape.facts, 'filled'),
@@ -104,7 +104,7 @@ export const REQUEST_DOCUMENTS: ReadonlyMap<string, Document<unknown>> = new Map
   ]),
 )
 
-/** The value of each setting, by the part of its key before any slash. */
+/** The schema of each setting's value, by the part of its key before any slash. */
 const SETTINGS: Readonly<Record<string, z.ZodType>> = {
   epoch: number,
   'epoch-seen': number,
@@ -125,7 +125,7 @@ const SETTINGS: Readonly<Record<string, z.ZodType>> = {
   }),
 }
 
-/** The document of a setting. One that isn't listed may hold any JSON. */
+/** Returns the JSON document type for a setting. An unlisted setting may hold any JSON. */
 export const settingDocument = (key: string): Document<unknown> => {
   const [name = key] = key.split('/')
   return document(`setting ${name}`, SETTINGS[name] ?? z.unknown())

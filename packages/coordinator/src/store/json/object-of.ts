@@ -1,11 +1,14 @@
 import * as z from 'zod'
 import type { Said } from '@drover/protocol'
 
-/** The schema of a stored object. The compiler asks for each required field of `T`; unknown fields are kept. */
+/**
+ * Builds the schema of a stored object. The compiler requires every mandatory field of `T`, and unknown
+ * fields are kept.
+ */
 export const objectOf = <T>(fields: { readonly [K in keyof T]: z.ZodType }): z.ZodType<T> =>
   z.looseObject(fields as z.ZodRawShape) as z.ZodType<T>
 
-/** The schema of a stored union that `kind` tells apart, from the other fields of each kind. */
+/** Builds the schema of a stored union discriminated by `kind`, from the other fields of each kind. */
 export const kindsOf = <T extends { readonly kind: string }>(kinds: {
   readonly [K in T['kind']]: z.ZodRawShape
 }): z.ZodType<T> => {
@@ -15,7 +18,7 @@ export const kindsOf = <T extends { readonly kind: string }>(kinds: {
   return z.discriminatedUnion('kind', options as unknown as [z.ZodObject]) as unknown as z.ZodType<T>
 }
 
-/** A stored object whose values all have one schema. */
+/** Builds the schema of a stored object whose values all have one schema. */
 export const mapOf = <T>(value: z.ZodType<T>): z.ZodType<Record<string, T>> => z.record(z.string(), value)
 
 /** An object of stored JSON, before it is validated. */
@@ -25,10 +28,9 @@ export type Fields = Readonly<Record<string, unknown>>
 export const isObject = (value: unknown): value is Fields =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
 
-/** An object whose fields its reader checks, or passes on as they are. It isn't copied. */
+/** Accepts any object without copying it. Its reader checks the fields or passes them on unchanged. */
 export const ANY_OBJECT: z.ZodType = z.custom(isObject, 'expected an object')
 
-/** A list of strings. */
 export const STRINGS: z.ZodType<string[]> = z.array(z.string())
 
 /** A stored message. Any code is accepted, because history outlives the table of messages. */

@@ -19,12 +19,11 @@ const role = z.enum(['server', 'agent'])
 const addresses = mapOf(z.looseObject({ ip: text, iface: text }))
 
 /**
- * An approved spec has all its defaults written out. A new default needs an upgrade that says what held
- * before.
+ * An approved spec has all its defaults written out. A new default needs an upgrade that fills in the
+ * previous behaviour.
  */
 export const STORED_SPEC: z.ZodType<ClusterSpec> = shapeOf(ClusterSpecSchema, 'required')
 
-/** The choices that were resolved for a spec. */
 export const STORED_CHOICES: z.ZodType<Settled> = objectOf<Settled>({
   incarnation: number,
   seed: text,
@@ -81,7 +80,6 @@ const isLine = ({ action, touches, waits: held, members, voters, tolerates }: Fi
  */
 const line = z.custom((value) => isObject(value) && isLine(value), 'expected a step with its effects')
 
-/** A plan. */
 export const STORED_PLAN: z.ZodType<Forecast> = objectOf<Forecast>({
   cluster: text,
   spec: STORED_SPEC,
@@ -95,7 +93,6 @@ export const STORED_PLAN: z.ZodType<Forecast> = objectOf<Forecast>({
   runnersUp: z.array(MESSAGE),
 })
 
-/** The state of a run. */
 export const STORED_RUN_STATE: z.ZodType<RunState> = kindsOf<RunState>({
   running: {},
   waiting: {},
@@ -107,7 +104,7 @@ export const STORED_RUN_STATE: z.ZodType<RunState> = kindsOf<RunState>({
   superseded: { by: text },
 })
 
-/** How often a run has sent each action. */
+/** How many times a run has sent, completed and failed each action. */
 export const STORED_ATTEMPTS: z.ZodType<Record<string, Attempts>> = mapOf(
   objectOf<Attempts>({ sent: number, done: number, failed: number }),
 )
@@ -115,7 +112,6 @@ export const STORED_ATTEMPTS: z.ZodType<Record<string, Attempts>> = mapOf(
 const working = { at: number, detail: text, elapsedMs: number }
 const error = { at: number, code: text, message: text }
 
-/** The state of an order. */
 export const STORED_ORDER_STATE: z.ZodType<OrderState> = kindsOf<OrderState>({
   queued: {},
   sent: { at: number },

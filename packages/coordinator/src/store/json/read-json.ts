@@ -2,7 +2,7 @@ import type * as z from 'zod'
 import { DroverError } from '@drover/protocol'
 import { JSON_VERSION, upgrade } from './upgrades.ts'
 
-/** A kind of stored JSON. Errors and upgrades call it by its name. */
+/** A kind of stored JSON. Errors and upgrades refer to it by `name`. */
 export type Document<T> = { readonly name: string; readonly schema: z.ZodType<T> }
 
 /** The row that JSON is read from, and the version that it was written in. */

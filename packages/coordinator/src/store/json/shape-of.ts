@@ -1,6 +1,6 @@
 import * as z from 'zod'
 
-/** What happens to a field with a default that is missing: it is an error, or it gets the default. */
+/** Whether a missing field that has a default is an error (`required`) or gets the default (`filled`). */
 export type Defaults = 'required' | 'filled'
 
 type Definitions = {
@@ -41,9 +41,8 @@ const CONVERTERS: { readonly [K in keyof Definitions]: Converter<Definitions[K]>
 }
 
 /**
- * The types and fields of an input schema without its rules: no limits, formats or refinements, and unknown
- * fields are kept. Stored data is checked against this, so a stricter rule for input never makes it
- * unreadable.
+ * Returns an input schema with only its types and fields: no limits, formats or refinements, and unknown
+ * fields are kept. Stored data is checked against this, so a stricter input rule never makes it unreadable.
  */
 export const shapeOf = <T>(schema: z.ZodType<T>, defaults: Defaults): z.ZodType<T> => {
   const convert: Convert = (one) => {

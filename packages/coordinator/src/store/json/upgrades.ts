@@ -8,13 +8,13 @@ type Upgrade = { readonly to: number; readonly document: string; readonly apply:
 
 /** All upgrades, oldest first. Version 1 is what was stored before rows had a version. */
 const UPGRADES: readonly Upgrade[] = [
-  // A spec that was approved before there were schedules takes no snapshots until it is applied again.
+  // A spec approved before schedules existed takes no snapshots until it is applied again.
   { to: 2, document: 'spec', apply: (spec) => ({ snapshots: false, ...spec }) },
 ]
 
 /**
- * A stored document in the present version. This happens in memory only: a plan's bytes, and so its hash,
- * never change. A plan contains a spec and resolved choices, which get their own upgrades.
+ * Upgrades a stored document to the current version, in memory only, so that a plan's bytes and hash never
+ * change. The spec and resolved config inside a plan get their own upgrades.
  */
 export const upgrade = (document: string, stored: unknown, version: number): unknown => {
   if (version === JSON_VERSION || !isObject(stored)) return stored

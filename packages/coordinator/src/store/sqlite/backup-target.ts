@@ -40,8 +40,8 @@ const isReplaceable = (path: string): boolean => {
 }
 
 /**
- * The real path to which a backup of `database` may be written. Throws request.invalid for the live database
- * and the files beside it, under any name, and for an existing file that isn't an earlier backup.
+ * Returns the real path to which a backup of `database` may be written. Throws `request.invalid` for the live
+ * database or its side files under any name, and for an existing file that isn't an earlier backup.
  */
 export const backupTarget = (to: string, database: string): string => {
   const [target, live] = [followLinks(to), followLinks(database)]

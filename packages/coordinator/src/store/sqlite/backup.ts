@@ -5,17 +5,19 @@ import Database from 'better-sqlite3'
 import { DroverError } from '@drover/protocol'
 import { backupTarget } from './backup-target.ts'
 
-/** A database and the native binding it was opened by (in a bundle there is no package to find it in). */
+/** An open database and the path of its native binding, which a bundle can't look up in a package. */
 export type Source = { readonly raw: Database.Database; readonly nativeBinding?: string | undefined }
 
-/** Options of better-sqlite3 for a binding that lies beside the program, where there is one. */
+/** Returns the better-sqlite3 option for a native binding shipped next to the program, if there is one. */
 export const bindingOption = (nativeBinding: string | undefined): { nativeBinding?: string } =>
   nativeBinding === undefined ? {} : { nativeBinding }
 
-/** The setting that marks a database file as a backup. A coordinator that starts on one holds back. */
+/**
+ * The setting that marks a database file as a backup. A coordinator that starts on one begins a restore hold.
+ */
 export const IS_BACKUP = 'is-backup'
 
-/** Sets {@link IS_BACKUP}, in any schema version. */
+/** Sets {@link IS_BACKUP_SETTING}, in any schema version. */
 export const markAsBackup = (raw: Database.Database): void =>
   void raw.prepare("insert or replace into setting (key, value) values (?, 'true')").run(IS_BACKUP)
 
@@ -31,8 +33,9 @@ const removeStalePartials = (folder: string): void => {
 }
 
 /**
- * Writes a consistent copy with SQLite's online backup, and checks it. The copy gets its name only when it is
- * complete, so a failure leaves an earlier file of that name as it was. `prepare` may change the copy.
+ * Writes a consistent backup with SQLite's online backup, and verifies it. The file is renamed into place
+ * only when complete, so a failure leaves an earlier file with that name unchanged. `prepare` may modify the
+ * backup.
  */
 export const backupTo = async (
   { raw, nativeBinding }: Source,

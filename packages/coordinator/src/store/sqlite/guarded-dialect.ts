@@ -11,14 +11,14 @@ import {
 import { refuseInside } from '../transact.ts'
 
 /**
- * Told before and after each commit, of a transaction or of a single statement that writes; tests end the
- * process there.
+ * Called before and after each commit of a transaction or a single write. Tests use it to kill the process
+ * there.
  */
 export type OnCommit = (when: 'before' | 'after') => void
 
 /**
- * Kysely's SQLite dialect whose one connection is refused to queries that would wait for their own
- * transaction.
+ * A Kysely SQLite dialect that rejects queries that would deadlock waiting for their own transaction's
+ * connection.
  */
 export class GuardedDialect extends SqliteDialect {
   readonly #database: Database.Database
@@ -30,7 +30,7 @@ export class GuardedDialect extends SqliteDialect {
     this.#onCommit = onCommit
   }
 
-  /** Kysely leaves the queue for the connection to this driver, which refuses before it queues. */
+  /** Makes Kysely leave connection queueing to this driver, which checks for a deadlock before it queues. */
   override createAdapter(): DialectAdapter {
     return new QueuingAdapter()
   }
@@ -76,7 +76,7 @@ const guardedDriver = (driver: Driver, database: Database.Database, onCommit: On
     },
     rollbackTransaction: async (connection) => {
       transactions.delete(connection)
-      // On a full disk SQLite has done so itself; to ask again would hide what went wrong.
+      // On a full disk SQLite has already rolled back, and a second rollback would hide the original error.
       if (database.inTransaction) await driver.rollbackTransaction(real(connection))
     },
     releaseConnection: async (connection) => {
@@ -87,7 +87,7 @@ const guardedDriver = (driver: Driver, database: Database.Database, onCommit: On
   }
 }
 
-/** One at a time, in order of asking. */
+/** A first-in, first-out mutex. */
 const createQueue = (): { readonly enter: () => Promise<void>; readonly leave: () => void } => {
   const waiting: (() => void)[] = []
   let isTaken = false

@@ -2,14 +2,17 @@ import { DroverError } from '@drover/protocol'
 import { MIGRATIONS } from './migrations/index.ts'
 import { backupTo, type Source } from './backup.ts'
 
-/** Stores, once, the version that migrations started at. Version 0 has no table for it until the first ran. */
+/**
+ * Records, once, the schema version that migrations started from. At version 0, the table only exists after
+ * the first migration.
+ */
 const keepFirstSchema = (raw: Source['raw'], version: number): void => {
   raw.prepare("INSERT OR IGNORE INTO setting (key, value) VALUES ('first-schema', ?)").run(String(version))
 }
 
 /**
- * Brings the schema forward, each migration atomic with its number; a database that holds data is copied
- * before.
+ * Applies the pending migrations, each atomically with its version number. An existing database is backed up
+ * first.
  */
 export const migrate = async (
   source: Source,

@@ -1,12 +1,12 @@
 import Database from 'better-sqlite3'
 
-/** The empty file beside a database that its coordinator locks. */
+/** Returns the path of the empty file next to a database that its coordinator locks. */
 export const lockFileOf = (database: string): string => `${database}.lock`
 
 /**
- * Takes the lock of a database and returns how to release it; null if it is taken. It is a POSIX file lock,
- * taken through SQLite because Node has no call for it, so the kernel releases it when the process dies. Keep
- * the returned function: the lock also ends when that is garbage-collected.
+ * Locks a database and returns the release function, or null if it is already locked. It is a POSIX file
+ * lock, taken through SQLite because Node has no call for it, so the kernel releases it when the process
+ * dies. Keep the returned function: the lock is also released when that is garbage-collected.
  */
 export const tryLock = (
   database: string,

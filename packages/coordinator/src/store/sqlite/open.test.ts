@@ -60,7 +60,7 @@ describe('the database file', () => {
   it('is copied before a migration touches what it holds, and the copy opens', async () => {
     await writeSetting(world.opened.db, { key: 'colour', value: 'green' })
     await world.opened.close()
-    // As an older version left it: its number is lower than what this one knows.
+    // Simulate a database from an older version by lowering its schema version.
     raw((database) => {
       for (const { name } of database
         .prepare(

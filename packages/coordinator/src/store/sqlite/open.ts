@@ -8,14 +8,14 @@ import { backupTo, bindingOption, markAsBackup } from './backup.ts'
 import { GuardedDialect, type OnCommit } from './guarded-dialect.ts'
 import { migrate } from './migrate.ts'
 
-/** The opened database: kysely for queries, `backup` for a whole verified copy, `close`. */
+/** An open database: `db` for queries, and `backup` to write a complete, verified backup. */
 export type Opened = {
   readonly db: Kysely<Schema>
   readonly backup: (file: string) => Promise<void>
   readonly close: () => Promise<void>
 }
 
-/** `now` in ms; `nativeBinding` for a bundle; `onCommit` for tests. */
+/** `now` is in milliseconds, `nativeBinding` is for bundles, and `onCommit` is for tests. */
 export type OpenOptions = {
   readonly now: number
   readonly nativeBinding?: string
@@ -32,7 +32,10 @@ const PRAGMAS = [
   'cell_size_check = ON',
 ]
 
-/** Opens (and creates) the one database file: WAL, FULL, both read back; migrates with a copy before. */
+/**
+ * Opens or creates the database file, verifies that WAL mode and full sync are on, and migrates it after
+ * taking a backup.
+ */
 export const openSqlite = async (file: string, options: OpenOptions): Promise<Opened> => {
   const fresh = !existsSync(file)
   const raw = new Database(file, bindingOption(options.nativeBinding))

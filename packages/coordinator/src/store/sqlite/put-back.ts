@@ -5,12 +5,15 @@ import type { SecretRow } from '../secrets.ts'
 import { bindingOption, markAsBackup } from './backup.ts'
 import { MIGRATIONS } from './migrations/index.ts'
 
-/** What a copy of a database has, as a person knows it again; `secret`: one of its secrets, to try the KEK on. */
+/**
+ * A summary by which the operator can recognize a database backup. `secret` is one of its secrets, for
+ * testing the key-encryption key.
+ */
 export type CopyContents = {
   readonly hosts: number
   readonly clusters: readonly string[]
   readonly openRuns: readonly { readonly id: string; readonly cluster: string; readonly by: string }[]
-  /** When its last event happened; null where there is none. */
+  /** The time of its last event, or null if it has none. */
   readonly newest: Time | null
   readonly secret: SecretRow | null
 }
@@ -28,7 +31,10 @@ const withDatabase = <T>(
   }
 }
 
-/** What is wrong with a copy, as the end of a sentence; null for a whole one that this version can open. */
+/**
+ * Describes what is wrong with a database backup, as the end of a sentence. Returns null if it is intact and
+ * this version can open it.
+ */
 const faultOf = (raw: Database.Database): string | null => {
   const answer = raw.pragma('integrity_check(1)', { simple: true })
   if (answer !== 'ok') return `is damaged: ${String(answer)}`
@@ -43,8 +49,8 @@ const faultOf = (raw: Database.Database): string | null => {
 const OPEN_RUNS = 'select id, cluster, approved_by as "by" from run where ended_at is null order by cluster'
 
 /**
- * Judges a copy that is nobody's but ours, makes one file of it and its -wal, and says what is in it. Throws
- * where it can't take the place of the database; `name` is what the person calls it.
+ * Validates a private copy of a database backup, merges its WAL into it and returns a summary. Throws if it
+ * can't replace the database. `name` is the path that the operator gave, for error messages.
  */
 export const readCopy = (
   file: string,
@@ -76,8 +82,7 @@ const oneOrFault = (raw: Database.Database): string | null => {
 const EPOCH = "select value from setting where key = 'epoch'"
 
 /**
- * The epoch that a database has reached, with its -wal taken into it where it is sound; null where nobody can
- * tell.
+ * Reads a database's epoch, after merging its WAL if it is intact. Returns null if the epoch can't be read.
  */
 const settle = (file: string, nativeBinding: string | undefined): number | null => {
   try {
@@ -100,8 +105,9 @@ const raiseTo = (file: string, epoch: number, nativeBinding: string | undefined)
   })
 
 /**
- * Puts a judged copy in the place of a database that nobody has open. What was there stays, whole, as `kept`;
- * the copy goes on from its epoch, so that hosts obey. False where that epoch can't be read.
+ * Replaces a closed database with a validated backup, and keeps the previous one complete at `kept`. The
+ * backup continues from the previous epoch, so that hosts accept its orders. Returns false if that epoch
+ * can't be read.
  */
 export const putBack = (
   fresh: string,
@@ -112,7 +118,7 @@ export const putBack = (
   withDatabase(fresh, nativeBinding, markAsBackup)
   if (epoch !== null) raiseTo(fresh, epoch, nativeBinding)
   for (const end of ['', '-wal']) if (existsSync(database + end)) linkSync(database + end, kept + end)
-  // A -wal of another database would be read into the new one.
+  // SQLite would apply a leftover WAL of the old database to the new one.
   for (const end of ['-wal', '-shm']) rmSync(database + end, { force: true })
   renameSync(fresh, database)
   return epoch !== null

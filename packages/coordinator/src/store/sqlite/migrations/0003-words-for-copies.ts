@@ -1,7 +1,4 @@
-/**
- * Who brought each copy of a snapshot, and on whose word; of earlier ones the order says it that brought
- * them.
- */
+/** Adds the table with each backup's uploader and provenance, filled from the earlier upload orders. */
 export const WORDS_FOR_COPIES = `
 CREATE TABLE copy (
   cluster TEXT NOT NULL, name TEXT NOT NULL, sha256 TEXT NOT NULL, host_id TEXT,

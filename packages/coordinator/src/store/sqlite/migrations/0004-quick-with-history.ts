@@ -1,6 +1,6 @@
 /**
- * What lists and the letting go of old rows look for, and how many steps the forecast of a run has, so that
- * nobody reads it whole to count them (null: an older version has packed it).
+ * Adds indexes for listing and pruning history, and each run's step count so that its plan needn't be read.
+ * The count stays null if an older version compressed the plan.
  */
 export const QUICK_WITH_HISTORY = `
 ALTER TABLE run ADD COLUMN planned INTEGER;

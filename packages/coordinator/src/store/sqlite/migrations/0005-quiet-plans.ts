@@ -1,4 +1,4 @@
-/** Whether a plan would change nothing; it is in the index, so that no plan is read whole to know it. */
+/** Adds an indexed flag for plans that change nothing, so that no plan has to be read to find out. */
 export const QUIET_PLANS = `
 ALTER TABLE forecast ADD COLUMN quiet INTEGER NOT NULL DEFAULT 0;
 DROP INDEX forecasts_of_cluster;

@@ -1,4 +1,6 @@
-/** Sessions of the web page, the audit log, receivers of word, and of plans their text and who discarded them. */
+/**
+ * Adds web sessions, the audit log, notification channels, and each plan's spec text and who discarded it.
+ */
 export const PAGE_AND_AUDIT = `
 CREATE TABLE session (
   cookie TEXT PRIMARY KEY, key TEXT NOT NULL, token_id TEXT NOT NULL, wall INTEGER NOT NULL,

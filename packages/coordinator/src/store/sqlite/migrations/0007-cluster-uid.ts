@@ -39,7 +39,7 @@ CREATE TRIGGER ${table}_owner AFTER INSERT ON ${table} WHEN NEW.cluster IS NOT N
 BEGIN UPDATE ${table} SET cluster_uid = (${owner}) WHERE rowid = NEW.rowid; END;
 `
 
-/** Plans and join tokens can be made before their cluster: they have no UID until it is created. */
+/** Plans and join tokens can be created before their cluster, so they have no UID until it exists. */
 const OWNERS = [
   ownedByCluster('forecast', 'created_at', EXISTING),
   ownedByCluster('join_token', 'created_at', EXISTING),
@@ -65,7 +65,10 @@ const firstLine = (table: string): string => `coalesce(
   (SELECT coalesce(max(seq), 0) + 1 FROM ${table})
 )`
 
-/** Events and audit lines are numbered, so a cluster that had a predecessor only records where its own begin. */
+/**
+ * Events and audit entries are numbered, so a cluster that had a predecessor only records where its own
+ * begin.
+ */
 const LOGS = `
 UPDATE cluster_identity SET first_event = ${firstLine('event')}, first_audit = ${firstLine('audit')}
 WHERE seq > (SELECT min(seq) FROM cluster_identity AS same WHERE same.name = cluster_identity.name);
@@ -84,5 +87,5 @@ const JSON_VERSIONS =
     .map((table) => `ALTER TABLE ${table} ADD COLUMN json_version INTEGER NOT NULL DEFAULT 1;`)
     .join('\n')
 
-/** Cluster UIDs, the revision that a plan was made from, and the version of each row's JSON. */
+/** Adds cluster UIDs, the revision that a plan was made from, and the version of each row's JSON. */
 export const CLUSTER_UID = [IDENTITIES, OWNERS, TOKENS, LOGS, PLANS, JSON_VERSIONS].join('')

@@ -10,7 +10,7 @@ import { MIGRATIONS } from './index.ts'
 
 const run = (file: string, sql: string): void => void new Database(file).exec(sql).close()
 
-/** A database as the release with this schema version left it. */
+/** Creates a database as the release with this schema version left it. */
 const databaseOf = (schema: number): string => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-level-'))
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
@@ -41,7 +41,7 @@ it.each([
   { schema: 6, level: 2 },
 ])('schema $schema gets API level $level, also when its upgrade was cut short', async ({ schema, level }) => {
   const file = databaseOf(schema)
-  // With this trigger in its way, the first start gets no further than schema 7.
+  // This trigger makes the first startup fail after schema 7.
   run(
     file,
     "CREATE TRIGGER stop BEFORE INSERT ON setting WHEN NEW.key = 'api-level' BEGIN SELECT RAISE(ABORT, 'cut'); END",

@@ -1,13 +1,12 @@
 import { API_LEVEL } from '@drover/protocol'
 
 /**
- * The default API level, the capability of each host's agent, and for tokens their API level, the token that
- * they replace and the role of their creator.
- *
- * The default level follows from the setting `first-schema`, which `migrate` stores with the first migration
- * that it runs: 0 is a new installation, and commit 3312bca9 had schema 6. A capability is replaced by the
- * reported one when the host connects; until then it is 2 where the inventory has traits, which came with
- * that capability. A join token's creator had at most the highest role among the API tokens of that name.
+ * Adds the default API level, each host's agent capability, and for tokens their API level, the token that
+ * they replace and their creator's role.
+ * The default level follows from the `first-schema` setting that `migrateDatabase` stores: 0 is a new
+ * installation, and commit 3312bca9 had schema 6. Until a host reconnects and reports its capability, that is
+ * 2 if its inventory has traits, which came with that capability. A join token's creator had at most the
+ * highest role among the API tokens with that name.
  */
 export const COMPATIBILITY = `
 INSERT INTO setting (key, value)
