@@ -17,7 +17,7 @@ const found = async (): Promise<readonly (readonly [string, string, string | nul
   ])
 }
 
-it('names tokens that end within two weeks, but for those that have a successor, with the command for the next', async () => {
+it('warns about API tokens that expire within two weeks and have no replacement, with the command to create one', async () => {
   const { clock, token, context } = site.coordinator
   const now = clock.now()
   site.admin = await token('admin', { expiresAt: now + 100 * DAY })
@@ -46,7 +46,7 @@ it('names tokens that end within two weeks, but for those that have a successor,
   expect(told.map(({ said }) => said.args['name'])).toContain('anna')
 })
 
-it("names the coordinator's own certificate in its last year", async () => {
+it("warns about the coordinator's TLS certificate in its last year of validity", async () => {
   const { context } = site.coordinator
   const { findAheadHere } = await import('./ahead-here.ts')
   const at = (days: number) => ({ ...context, wallTime: () => Date.now() + days * DAY })

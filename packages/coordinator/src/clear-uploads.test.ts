@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { clearUploads, UPLOAD_ENDING } from './clear-uploads.ts'
 
-it('removes halves of files and leaves the whole ones', () => {
+it('removes partial uploads and keeps complete files', () => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-uploads-'))
   const whole = 'a'.repeat(64)
   for (const name of [whole, `${whole}.1${UPLOAD_ENDING}`, `${'b'.repeat(64)}.2${UPLOAD_ENDING}`])

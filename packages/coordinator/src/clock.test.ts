@@ -16,7 +16,7 @@ afterEach(() => held.coordinator.remove())
 const ask = async (line: Parameters<typeof call>[1], body?: object) =>
   (await call(held.coordinator, line, { token: held.token, ...(body === undefined ? {} : { body }) })).json
 
-it('only goes forward, whatever the machine says', () => {
+it('the monotonic clock ignores changes to the system clock', () => {
   const machine = { wall: 1_000_000, ticks: 5.5 }
   const now = createSteadyClock({ wallTime: () => machine.wall, monotonic: () => machine.ticks })
   const seen = [0, -HOUR, HOUR, 56 * 365 * 24 * HOUR].map((set) => {
@@ -26,8 +26,8 @@ it('only goes forward, whatever the machine says', () => {
   expect(seen).toEqual([1_000_010, 1_000_020, 1_000_030, 1_000_040])
 })
 
-describe.each([-HOUR, HOUR])('a clock that is set by %i ms while a run goes on', (by) => {
-  it('holds nothing up, and only what is good until a time of day goes by it', async () => {
+describe.each([-HOUR, HOUR])('when the system clock jumps by %i ms during a run', (by) => {
+  it("the run finishes, and only expiry times such as a token's follow the new time", async () => {
     const { coordinator } = held
     const site = await enrolSite(coordinator)
     const { id, hash } = await ask('POST /api/v1/clusters/home/forecast', { spec: SMALL })
@@ -40,7 +40,7 @@ describe.each([-HOUR, HOUR])('a clock that is set by %i ms while a run goes on',
   })
 })
 
-it('knows no time to come of what was stored before the clock was set back and the coordinator started', async () => {
+it('loads no future timestamps after a restart with the system clock set back', async () => {
   const { coordinator } = held
   const site = await enrolSite(coordinator)
   await driveUntil(coordinator, site, { until: () => site.hosts.every(({ ledger }) => ledger.length === 0) })
@@ -53,7 +53,7 @@ it('knows no time to come of what was stored before the clock was set back and t
       expect(at).toBeLessThanOrEqual(clock.now())
 })
 
-it('is followed by a new start, once nothing is under way', async () => {
+it('restarts an idle coordinator after the system clock was changed', async () => {
   const { context, clock } = held.coordinator
   const done: string[] = []
   const begin = async () => {

@@ -123,8 +123,8 @@ const read = async (): Promise<unknown> => {
   return storedIn(await loadWorld(db, now(), copies))
 }
 
-describe('a commit', () => {
-  it('leaves in the world what a new start would read, whatever is changed', async () => {
+describe('commit', () => {
+  it('leaves the in-memory state equal to what a restart would load, for every kind of change', async () => {
     const { context } = world.coordinator
     await insertForecast(context.db, FORECAST)
     const fired = `${world.host.id}/sched-snapshot-20260101t0000z/1`
@@ -166,7 +166,7 @@ describe('a commit', () => {
     expect(world.commits).toHaveLength(2 * steps.length + 2)
   })
 
-  it('keeps the newest run of a cluster in the world when an older one is moved', async () => {
+  it("keeps a cluster's newest run in the state when an older run is updated", async () => {
     const { context } = world.coordinator
     await insertForecast(context.db, FORECAST)
     await change({ runs: [run('run-a', { endedAt: 2 }), run('run-b', { startedAt: 7 })] })
@@ -177,7 +177,7 @@ describe('a commit', () => {
     expect((await readRun(context.db, 'run-a'))?.state.kind).toBe('failed')
   })
 
-  it('tells its events once they are stored and the world is patched', async () => {
+  it('publishes events only after they are stored and the state is patched', async () => {
     const { context } = world.coordinator
     const seen: unknown[] = []
     context.listen(({ seq, host }) => seen.push([seq, host, context.world.hosts.get(world.host.id)?.labels]))
@@ -190,7 +190,7 @@ describe('a commit', () => {
     expect(seen).toEqual([[last?.seq, 'node-1', { site: 'b' }]])
   })
 
-  it('says that the disk is full, and takes what hosts tell of themselves all the same', async () => {
+  it('flags a full disk, and still applies host reports in memory', async () => {
     const { context } = world.coordinator
     const pages = async (pragma: string): Promise<unknown> =>
       (await sql.raw(`PRAGMA ${pragma}`).execute(context.db)).rows
@@ -207,7 +207,7 @@ describe('a commit', () => {
     expect(context.world.disk.isFull).toBe(false)
   })
 
-  it('changes nothing where one thing cannot be: neither the database nor the world, and nothing is told', async () => {
+  it('leaves the database and the state unchanged and publishes no event when one change fails', async () => {
     const { context } = world.coordinator
     const seen: unknown[] = []
     context.listen((event) => seen.push(event))
@@ -226,7 +226,7 @@ describe('a commit', () => {
     expect([await read(), storedIn(context.world), seen]).toEqual([before, before, []])
   })
 
-  it('of nothing is none', async () => {
+  it('starts no transaction when there are no changes', async () => {
     await change({})
     await change({ hosts: [], events: [] })
     expect(world.commits).toEqual([])

@@ -8,7 +8,7 @@ import { homeAt, makeHome } from './home.ts'
 
 afterEach(() => void vi.useRealTimers())
 
-it('ticks only once there is a world to look at: a start that takes long, or fails, leaves no clock behind', async () => {
+it("starts the reconciler's timer only after the state is loaded, so a failed startup leaks no timer", async () => {
   const root = mkdtempSync(join(tmpdir(), 'drover-context-'))
   const home = homeAt(root)
   await makeHome(home, {

@@ -49,7 +49,7 @@ const WORDS = {
   database: ['is damaged (', 'sudo drover-coordinator restore'],
 } as const
 
-describe('a file of the coordinator is named once, with a way on', () => {
+describe('a damaged file in the data directory is reported with its path and a fix', () => {
   it.each([
     { file: 'config.json', damage: empty, words: WORDS.settings },
     { file: 'config.json', damage: cut, words: WORDS.settings },
@@ -60,7 +60,7 @@ describe('a file of the coordinator is named once, with a way on', () => {
     { file: 'keys/tls.key', damage: empty, words: WORDS.tls },
     { file: 'keys/tls.key', damage: cut, words: WORDS.tls },
     { file: 'drover.db', damage: cut, words: WORDS.database },
-  ])('$file, $damage.name', async ({ file, damage, words: [why, next] }) => {
+  ])('reports $file after damage: $damage.name', async ({ file, damage, words: [why, next] }) => {
     damage(at(file))
     const { code, out, err } = await run(['recover'])
     expect([code, out]).toEqual([1, ''])
@@ -74,7 +74,7 @@ it.each([
   ['empty', empty],
   ['cut off', cut],
   ['missing', gone],
-])('a certificate that is %s is made again with the same pin', async (_how, damage) => {
+])('regenerates a TLS certificate that is %s, with the same pin', async (_how, damage) => {
   const before = JSON.parse((await run(['recover'])).out) as { pin: string }
   damage(at('keys/tls.crt'))
   expect(JSON.parse((await run(['recover'])).out)).toMatchObject({ pin: before.pin })
@@ -83,7 +83,7 @@ it.each([
 it.each([
   ['empty', empty],
   ['missing', gone],
-])('a database that is %s is no new one where there are backups', async (how, damage) => {
+])('refuses to treat a database that is %s as new when database backups exist', async (how, damage) => {
   const backup = at('backups/drover-1.db')
   await run(['backup', backup])
   damage(at('drover.db'))
@@ -100,7 +100,7 @@ it.each([
   expect((await run(['recover'])).code).toBe(0)
 })
 
-it('damaged settings are written again by init', async () => {
+it('init rewrites a damaged settings file', async () => {
   empty(at('config.json'))
   expect((await run(ADVERTISE)).code).toBe(0)
   expect((await run(['recover'])).code).toBe(0)

@@ -17,7 +17,7 @@ afterEach(() => {
   rmSync(held.folder, { recursive: true })
 })
 
-it('is set, and fed, once systemd runs the process', async () => {
+it('enables and feeds the watchdog when running under systemd', async () => {
   const stop = feedWatchdog({ NOTIFY_SOCKET: '/run/systemd/notify' })
   await expect
     .poll(() => (existsSync(held.said) ? readFileSync(held.said, 'utf8') : ''), { timeout: 20_000 })
@@ -25,7 +25,7 @@ it('is set, and fed, once systemd runs the process', async () => {
   stop()
 })
 
-it('is nobody where systemd does not', () => {
+it('starts no watchdog timer outside systemd', () => {
   const timers = vi.spyOn(globalThis, 'setInterval')
   feedWatchdog({})()
   expect(timers).not.toHaveBeenCalled()

@@ -6,7 +6,7 @@ import { readEvents } from './store/events.ts'
 
 const site = useSite()
 
-it('tells once of what lasts, and again only when it has begun anew', async () => {
+it('emits a lasting warning once, and again only after it has cleared and come back', async () => {
   await site.begin()
   await site.until('done')
   const { context } = site.coordinator

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { homeAt, makeHome, readSettings } from './home.ts'
 
-it('setting up again keeps the mirror that was written into the settings', async () => {
+it('a repeated init keeps the mirror configured in the settings file', async () => {
   const root = mkdtempSync(join(tmpdir(), 'drover-home-'))
   try {
     const home = homeAt(join(root, 'coordinator'))

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { inPieces } from './in-pieces.ts'
 
-it('makes one after the other, and serves others in between where that takes long', async () => {
+it('maps items in order and yields to the event loop when mapping is slow', async () => {
   const seen: string[] = []
   const others = (): void => {
     seen.push('served')

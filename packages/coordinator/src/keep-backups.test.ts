@@ -32,8 +32,8 @@ const hour = async (): Promise<void> => {
   await backUp(place, async (file) => writeFileSync(file, ''))
 }
 
-describe('hourly backups', () => {
-  it('are made at a start unless the newest is less than an hour old', async () => {
+describe('hourly database backups', () => {
+  it('backs up at startup unless the newest backup is less than an hour old', async () => {
     const startAfter = (minutes: number) => {
       const now = () => Date.now() + minutes * 60_000
       const place = {
@@ -53,25 +53,25 @@ describe('hourly backups', () => {
     expect(counts).toEqual([1, 1, 1, 2])
   })
 
-  it('are the newest 24', async () => {
+  it('retains the newest 24 backups', async () => {
     for (let count = 0; count < 26; count += 1) await hour()
     expect([names().length, names()[0]]).toEqual([24, 'drover-2026-01-01T03-00-00-000Z.db'])
   })
 
-  it('make room for the next one first, on a disk that holds three', async () => {
+  it('deletes old backups first when the disk has room for only three', async () => {
     held.disk = 4 * SIZE
     for (let count = 0; count < 6; count += 1) await hour()
     expect(names()).toEqual([4, 5, 6].map((at) => `drover-2026-01-01T0${String(at)}-00-00-000Z.db`))
   })
 
-  it('go on in order where the clock is set back: the newest is never the one that goes', async () => {
+  it('names a new backup so that it sorts last after the clock is set back', async () => {
     for (let count = 0; count < 24; count += 1) await hour()
     held.hour = 1
     await hour()
     expect([names().length, names().at(-1)]).toEqual([24, 'drover-2026-01-02T00-00-00-001Z.db'])
   })
 
-  it('never remove the last one where there is no room for another', async () => {
+  it('keeps the last backup when there is no room for another', async () => {
     await hour()
     held.disk = 2 * SIZE
     await expect(hour()).rejects.toMatchObject({ code: 'storage.full' })

@@ -76,8 +76,8 @@ const ids = async (db: Db, table: 'run' | 'forecast' | 'orders' | 'request'): Pr
 
 const forget = (db: Db): Promise<number> => forgetOld({ db, now: () => NOW }, { pause: 0 })
 
-describe('the past', () => {
-  it('goes after its time, but for what is open and the last run of each cluster that is there', async () => {
+describe('history pruning', () => {
+  it('deletes expired rows, except open ones and the last run of each existing cluster', async () => {
     const { db } = world.opened
     await addCluster(db, 'home')
     await addCluster(db, 'shop')
@@ -93,7 +93,7 @@ describe('the past', () => {
     expect(await ids(db, 'orders')).toEqual(['ord-last', 'ord-open'])
   })
 
-  it('keeps the newest plan of each cluster, and steps outside runs that are open or of a host itself', async () => {
+  it("keeps each cluster's newest plan, open standalone orders and scheduled jobs", async () => {
     const { db } = world.opened
     await addCluster(db, 'home')
     await addPlan(db, 'fc-a', { cluster: 'home', days: 50 })
@@ -109,7 +109,7 @@ describe('the past', () => {
     expect(await ids(db, 'orders')).toEqual([`${HOST}/sched-a/1`, 'ord-new', 'ord-open'])
   })
 
-  it('keeps what tells that a person asked for a snapshot, as long as the cluster is there', async () => {
+  it('keeps manual snapshot requests for as long as the cluster exists', async () => {
     const { db } = world.opened
     await addCluster(db, 'home')
     const asked = {
@@ -130,7 +130,7 @@ describe('the past', () => {
     expect(await ids(db, 'request')).toEqual(['req-kept', 'req-open'])
   })
 
-  it('goes in bites: however much there is, one never takes more rows than it was given', async () => {
+  it('deletes no more rows per batch than the given limit', async () => {
     const { db } = world.opened
     for (let at = 0; at < 45; at += 1)
       await writeOrder(db, orderOf(`ord-${String(at)}`, { cluster: 'home', days: 20 }))
@@ -146,8 +146,8 @@ const MAY_SCAN = /^SCAN (?:cluster\b|event$|audit$|run USING INDEX runs_by_start
 const scans = (plans: readonly string[]): readonly string[] =>
   plans.filter((line) => line.startsWith('SCAN') && !MAY_SCAN.test(line))
 
-describe('no query reads all of the past', () => {
-  it.each(RETENTION.map((kept) => [kept.what, kept] as const))('to let go of %s', async (_what, kept) => {
+describe('history queries use indexes', () => {
+  it.each(RETENTION.map((kept) => [kept.what, kept] as const))('prunes %s without a full table scan', async (_what, kept) => {
     const { db } = world.opened
     await addRun(db, 'old', { cluster: 'deleted', days: 400 })
     const plans = await queryPlans(db, (asked) => kept.forget(asked, NOW, 10))
@@ -160,7 +160,7 @@ describe('no query reads all of the past', () => {
     ['the newest runs', (db: Db) => readRuns(db)],
     ['the orders of runs', (db: Db) => readOrdersOfRuns(db, ['run-a', 'run-b'])],
     ['the orders of a start', (db: Db) => readRecentOrders(db, 5)],
-  ])('to list %s', async (_what, list) => {
+  ])('lists %s without a full table scan', async (_what, list) => {
     const plans = await queryPlans(world.opened.db, list)
     expect(plans).not.toEqual([])
     expect(scans(plans)).toEqual([])

@@ -6,7 +6,7 @@ import { noteFreeSpace } from './note-free-space.ts'
 const DAY = 86_400_000
 const site = useSite()
 
-it('keeps one look a day of each connected host, for eight days, also over a start', async () => {
+it('keeps one free-space sample per day and connected host for eight days, across a restart', async () => {
   const { context, clock, stop, root } = site.coordinator
   const [host] = site.site.hosts
   const look = async (): Promise<void> => context.turn(() => noteFreeSpace(context))

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { onceFor } from './once-for.ts'
 
-it('makes something of each source once, also where that is nothing', () => {
+it('computes the result once per object, even when the result is undefined', () => {
   const asked: object[] = []
   const lengthOf = onceFor((source: readonly string[]) => {
     asked.push(source)

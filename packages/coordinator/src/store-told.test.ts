@@ -30,8 +30,8 @@ const stored = async (): Promise<readonly string[]> =>
 const known = (): readonly string[] =>
   [...world.coordinator.context.world.hosts.values()].map(({ facts }) => JSON.stringify(facts?.value.facts))
 
-describe('what hosts tell', () => {
-  it('counts at once, and is stored together with one commit, however often it changed', async () => {
+describe('buffered host reports', () => {
+  it('applies reports in memory immediately and stores them all in one commit', async () => {
     const before = await stored()
     for (const word of ['a', 'b', 'c']) await tellNews(word)
     expect([world.commits, await stored()]).toEqual([0, before])
@@ -43,13 +43,13 @@ describe('what hosts tell', () => {
     expect([commits, world.commits]).toEqual([2, 2]) // The hook is called before and after each commit.
   })
 
-  it('is stored when the coordinator stops', async () => {
+  it('flushes reports when the coordinator stops', async () => {
     await tellNews('a')
     await flushHostReports(world.coordinator.context, AbortSignal.abort())
     expect(await stored()).toEqual(known())
   })
 
-  it('waits for room on a full disk', async () => {
+  it('keeps reports queued until a full disk has space again', async () => {
     const { context } = world.coordinator
     const pragma = (text: string): Promise<unknown> => sql.raw(`PRAGMA ${text}`).execute(context.db)
     const { rows } = (await pragma('page_count')) as { readonly rows: readonly { page_count: number }[] }

@@ -3,8 +3,8 @@ import { createTurn } from './turn.ts'
 
 const pause = (): Promise<void> => new Promise((resolve) => void setTimeout(resolve, 1))
 
-describe('turns', () => {
-  it('runs one piece of work at a time, in order of asking', async () => {
+describe('createLock', () => {
+  it('runs one piece of work at a time, in the order requested', async () => {
     const turn = createTurn()
     const seen: string[] = []
     const work = (name: string) => async (): Promise<void> => {
@@ -16,7 +16,7 @@ describe('turns', () => {
     expect(seen).toEqual(['a begins', 'a ends', 'b begins', 'b ends', 'c begins', 'c ends'])
   })
 
-  it('goes on after work that failed, and gives the failure to who asked', async () => {
+  it('rejects the caller whose work failed and continues with the next', async () => {
     const turn = createTurn()
     const failed = turn(() => Promise.reject(new Error('no')))
     const next = turn(() => Promise.resolve('yes'))
@@ -24,7 +24,7 @@ describe('turns', () => {
     expect(await next).toBe('yes')
   })
 
-  it('says so where a turn would wait for itself, also across awaits', async () => {
+  it('throws when the lock is acquired while already held, even across awaits', async () => {
     const turn = createTurn()
     const nested = turn(async () => {
       await pause()

@@ -30,7 +30,7 @@ beforeAll(async () => void (await run(['init', '--advertise', 'https://127.0.0.1
 afterAll(() => rmSync(root, { recursive: true }))
 
 describe('backup FILE', () => {
-  it('refuses the live database and the files beside it, under any name, and leaves the -wal', async () => {
+  it('refuses to overwrite the live database or its side files under any name, and leaves the WAL intact', async () => {
     const live = await openSqlite(at('drover.db'), { now: 0 })
     await sql`insert into setting (key, value) values ('only-in-the-wal', '1')`.execute(live.db)
     const wal = readFileSync(at('drover.db-wal'))
@@ -59,20 +59,20 @@ describe('backup FILE', () => {
     ['keys/kek', "isn't a database backup"],
     ['keys', "isn't a database backup"],
     ['missing/b.db', "a folder that doesn't exist"],
-  ])('refuses %s', async (name, text) => {
+  ])('refuses to write a database backup to %s', async (name, text) => {
     expect(await run(['backup', at(name)])).toMatchObject({
       code: 1,
       text: expect.stringContaining(text) as string,
     })
   })
 
-  it('replaces an earlier backup, and leaves one file', async () => {
+  it('overwrites an earlier backup and leaves no other file', async () => {
     const codes = [await run(['backup', at('backups/b.db')]), await run(['backup', at('backups/b.db')])]
     expect([codes.map(({ code }) => code), readdirSync(at('backups'))]).toEqual([[0, 0], ['b.db']])
   })
 })
 
-it('a second coordinator on the folder is refused, as is a restore, until the first is killed', async () => {
+it('refuses a second coordinator or a restore on a data directory until the first coordinator is killed', async () => {
   await run(['backup', at('copy.db')])
   const script = `import { tryLock } from '../store/sqlite/open-lock.ts'
     const unlock = tryLock(${JSON.stringify(at('drover.db'))}, {}); console.log('locked'); setInterval(() => unlock, 1000)`
@@ -93,7 +93,7 @@ it('a second coordinator on the folder is refused, as is a restore, until the fi
 })
 
 describe('on a full disk', () => {
-  it('a start fails with a message and a next step, not a stack trace', async () => {
+  it('startup fails with an explanation and a fix instead of a stack trace', async () => {
     const { code, text } = await run(['serve'], async (_, unlock) => {
       const { db, close } = await openSqlite(at('drover.db'), { now: 0 })
       await sql`pragma max_page_count = 1`.execute(db)

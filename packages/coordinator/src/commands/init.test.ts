@@ -19,11 +19,11 @@ it.each<[readonly string[], string]>([
   [['--advertise', 'https://10.0.0.1:8443', '--advertise', 'https://[fd00::1]:8443'], '::'],
   [['--advertise', 'https://[fd00::1]:8443', '--listen', '[fd00::1]:8443'], 'fd00::1'],
   [['--advertise', 'https://[fd00::1]:8443', '--listen', '10.0.0.1:8443'], '10.0.0.1'],
-])('%j listens on %s', async (argv, host) => {
+])('init with %j listens on %s', async (argv, host) => {
   expect(await listens(...argv)).toEqual({ host, port: 8443 })
 })
 
-it.each(['8443', '[::]', 'fd00::1:8443:x'])('refuses to listen on %s', async (listen) => {
+it.each(['8443', '[::]', 'fd00::1:8443:x'])('init rejects the invalid listen address %s', async (listen) => {
   await expect(listens('--advertise', 'https://10.0.0.1:8443', '--listen', listen)).rejects.toThrow(
     'add at least one address',
   )

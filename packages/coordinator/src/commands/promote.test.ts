@@ -33,8 +33,8 @@ const errors = (): string[] =>
   held.coordinator.lines.filter((line) => line.level === 'error').map((line) => line.sentence)
 const promoteHere = (): Promise<string> => promote({ home: held.coordinator.context.home, now: 0 })
 
-describe('a coordinator that was set back to an older database', () => {
-  it('says so, raises nothing by itself, and is above what hosts have seen after promote and a start', async () => {
+describe('a coordinator running on an older database', () => {
+  it("reports the stale epoch, and exceeds the hosts' epoch only after promote and a restart", async () => {
     await connect(7)
     await connect(5)
     expect(await stored('epoch-seen')).toBe(7)
@@ -59,7 +59,7 @@ describe('a coordinator that was set back to an older database', () => {
     expect(await stored('epoch')).toBe(8)
   })
 
-  it('believes no host that names an epoch more than a million away', async () => {
+  it('ignores a host that reports an epoch more than a million ahead', async () => {
     await connect(1_000_002)
     expect([await stored('epoch-seen'), await status()]).toEqual([null, 'ok'])
     expect(errors()).toEqual([expect.stringContaining('ignored')])
@@ -67,7 +67,7 @@ describe('a coordinator that was set back to an older database', () => {
     expect(await stored('epoch-seen')).toBe(1_000_001)
   })
 
-  it('believes no host that was not let in', async () => {
+  it("ignores the epoch reported by a host that hasn't been approved", async () => {
     const { world } = held.coordinator.context
     patchWorld(world, { hosts: [...world.hosts.values()].map((row) => ({ ...row, state: 'pending' })) })
     await connect(7)

@@ -85,7 +85,7 @@ const dieWriting = async (database: string): Promise<void> => {
 }
 
 describe('restore', () => {
-  it('puts the copy in place, goes on from the present epoch, and keeps the present database', async () => {
+  it('restores the backup, continues from the current epoch and keeps the previous database', async () => {
     expect(await run([held.copy], 'y')).toBe(0)
     expect(held.said).toMatch(/complete copy[^]*has been restored[^]*Next, start the coordinator/)
     expect(await marker()).toEqual(['older', 5])
@@ -93,7 +93,7 @@ describe('restore', () => {
     expect(readdirSync(held.home.root).filter((name) => name.includes('restoring'))).toEqual([])
   })
 
-  it('mixes nothing of a -wal that a killed coordinator left into the copy, and keeps it', async () => {
+  it("keeps a killed coordinator's WAL with the previous database and out of the restored one", async () => {
     await dieWriting(held.home.database)
     expect(readdirSync(held.home.root)).toContain('drover.db-wal')
     expect(await run([held.copy, '--yes'])).toBe(0)
@@ -103,7 +103,7 @@ describe('restore', () => {
     await within(before, async ({ db }) => expect(await readSetting(db, 'last')).toBe(1))
   })
 
-  it('takes the place of a damaged database, which it keeps as it is, and says what to do about the epoch', async () => {
+  it('replaces a damaged database, keeps it unchanged and suggests running promote', async () => {
     writeFileSync(held.home.database, 'no longer a database')
     expect(await run([held.copy, '--yes'])).toBe(0)
     expect(held.said).toContain('drover-coordinator promote')
@@ -111,7 +111,7 @@ describe('restore', () => {
     expect(readFileSync(join(held.home.root, kept()[0] ?? ''), 'utf8')).toBe('no longer a database')
   })
 
-  it('reads a file that was copied together with its -wal', async () => {
+  it('restores a database file that was copied together with its WAL', async () => {
     const [database, live] = [held.home.database, join(held.root, 'live.db')]
     await dieWriting(database)
     for (const end of ['', '-wal']) copyFileSync(database + end, live + end)
@@ -143,7 +143,7 @@ describe('restore', () => {
     expect(readdirSync(held.home.root).filter((name) => name.includes('restoring'))).toEqual([])
   })
 
-  it('changes nothing without a yes, and says so where nobody can be asked', async () => {
+  it('changes nothing unless the user confirms, and requires --yes without a terminal', async () => {
     expect(await run([held.copy], 'n')).toBe(1)
     expect(held.said).toContain('Nothing was changed')
     await expect(run([held.copy])).rejects.toThrow('--yes')
@@ -163,7 +163,7 @@ describe('restore', () => {
     expect(kept()).toEqual([])
   })
 
-  it('stops the service that runs on its folder, and starts it again; without root it says what to type', async () => {
+  it('stops and restarts the service for its data directory, or prints the sudo command when not root', async () => {
     const [tools, log] = [join(held.root, 'tools'), join(held.root, 'log')]
     mkdirSync(tools)
     const shown = `LoadState=loaded\\nActiveState=active\\nEnvironment=NODE_ENV=production DROVER_HOME=${held.home.root}\\n`

@@ -86,7 +86,7 @@ describe("when uploads don't arrive", () => {
     expect((await status()).kind).toBe('well')
   })
 
-  it('status promises no restore that depends on the lost server, and the restore point goes with it', async () => {
+  it('status offers no restore point that exists only on an unreachable server', async () => {
     failUploads('the disk is full')
     const at = await backUp('a')
     expect(await live()).toMatchObject({ restorePoint: at, backupAt: null })
@@ -102,7 +102,7 @@ describe("when uploads don't arrive", () => {
   })
 })
 
-it("a server whose disk is too full for snapshots needs attention once they're late", async () => {
+it("needs attention once snapshots are overdue because the server's disk is full", async () => {
   await backUp('first')
   const fail = async (): Promise<void> => {
     world.coordinator.clock.advance(2 * HOUR)
@@ -122,7 +122,7 @@ it("a server whose disk is too full for snapshots needs attention once they're l
   expect((await status()).sentence).toMatch(/didn't take the snapshot .* the disk is full/)
 })
 
-it.each(['paused', 'asking'])('backups go on while a run is %s', async (state) => {
+it.each(['paused', 'asking'])('backups continue while a run is in state %s', async (state) => {
   server().script = ({ kind }) => (kind === 'schedule.set' ? { code: 'schedule.unknown' } : null)
   const run = await world.approve(await world.forecast(SPEC.replace('keep: 2', 'keep: 3')))
   if (state === 'paused') await api(`POST /api/v1/runs/${String(run.json['id'])}/pause`, {})
@@ -175,7 +175,7 @@ describe('a damaged backup', () => {
     ['missing', (file) => rmSync(file), 0],
     ['truncated', (file) => truncateSync(file, 2000), 0],
     ['corrupted', flipBit, 24 * HOUR],
-  ])('that is %s is found, and copied again from the server', async (_what, damage, afterMs) => {
+  ])('detects a backup that is %s and uploads it again from the server', async (_what, damage, afterMs) => {
     const at = await backUp('a')
     const intact = readFileSync(fileOf('a'))
     damage(fileOf('a'))
@@ -189,7 +189,7 @@ describe('a damaged backup', () => {
     expect(Object.keys(server().facts.snapshots)).toEqual(['a'])
   })
 
-  it('is found by a download, whose error names no remedy that deletes the original', async () => {
+  it("a download detects the damage, and its error doesn't suggest deleting the snapshot", async () => {
     await backUp('a')
     truncateSync(fileOf('a'), 2000)
     const answer = await api('GET /api/v1/clusters/home/snapshots/a/copy')
@@ -199,7 +199,7 @@ describe('a damaged backup', () => {
     expect((await deleteCopy('a')).status).toBe(200)
   })
 
-  it('is passed over by a restore, is listed as damaged, and counts again once it can be read', async () => {
+  it('a restore skips a backup listed as damaged until it is readable again', async () => {
     const [first, second] = [await backUp('a'), await backUp('b')]
     forget(server(), 'a', 'b')
     await pass(1)
@@ -222,7 +222,7 @@ describe('a damaged backup', () => {
     expect(await live()).toMatchObject({ restorePoint: second })
   })
 
-  it('pushes out no intact one, also right after a restart', async () => {
+  it('a damaged backup never causes an intact one to be pruned, even right after a restart', async () => {
     for (const name of ['a', 'b', 'c']) await backUp(name)
     flipBit(fileOf('c'))
     await restart()
@@ -233,7 +233,7 @@ describe('a damaged backup', () => {
   })
 })
 
-it("a restore that finds the server's snapshot damaged fetches the backup when it is retried", async () => {
+it("a retried restore fetches the backup when the server's own snapshot is damaged", async () => {
   await backUp('a')
   server().script = ({ kind }) => (kind === 'k3s.restore' ? { code: 'snapshot.damaged' } : null)
   const run = await world.approve(await restoreLatest())
@@ -251,7 +251,7 @@ it("a restore that finds the server's snapshot damaged fetches the backup when i
   ])
 })
 
-it('a download is logged as a download', async () => {
+it('logs each backup download', async () => {
   await backUp('a')
   const headers = { host: '10.0.0.1:8443', authorization: `Bearer ${world.admin}` }
   const answer = await world.coordinator.app.inject({
@@ -264,7 +264,7 @@ it('a download is logged as a download', async () => {
   )
 })
 
-it('a complete upload is kept when reading it fails for a moment', async () => {
+it('keeps a complete upload after a transient read error', async () => {
   const { context } = world.coordinator
   const snapshot = snapshotOf(SNAPSHOT_BYTES)
   const sealed = sealWhole(copySealer(snapshot, copyKeyOf(context.keys.kek, snapshot)), SNAPSHOT_BYTES)
@@ -276,7 +276,7 @@ it('a complete upload is kept when reading it fails for a moment', async () => {
 })
 
 describe('removing backups', () => {
-  it('refuses the last good snapshot, also where two are deleted at once', async () => {
+  it('refuses to delete the last good backup, even when two deletions race', async () => {
     for (const name of ['a', 'b']) await backUp(name)
     forget(server(), 'a', 'b')
     await pass(1)
@@ -311,7 +311,7 @@ describe('removing backups', () => {
     expect([context.world.copies.size, await stored()]).toEqual([2, ['b', 'c']])
   })
 
-  it('spares the backup that a planned restore needs', async () => {
+  it("doesn't prune the backup that a planned restore needs", async () => {
     for (const name of ['a', 'b', 'c']) await backUp(name)
     await api('POST /api/v1/clusters/home/restoration', { snapshot: 'a' })
     await prune()

@@ -22,7 +22,7 @@ beforeEach(() => {
 })
 afterEach(() => rmSync(held.folder, { recursive: true }))
 
-it('knows copies by their heads; what is none is left alone', async () => {
+it('lists backups by their headers and ignores other files', async () => {
   const whole = copyFile(held.folder, SNAPSHOT, 'whole')
   writeFileSync(whole, copyHead(SNAPSHOT))
   utimesSync(whole, 5, 5)
@@ -36,14 +36,14 @@ it('knows copies by their heads; what is none is left alone', async () => {
   expect(await store.list()).toEqual([{ snapshot: SNAPSHOT, since: 5000 }])
 })
 
-it('has none where there is no folder', async () => {
+it("lists no backups when the folder doesn't exist", async () => {
   expect(await createFolderStore(join(held.folder, 'none'), async () => 0).list()).toEqual([])
 })
 
-describe('a folder that cannot be read', () => {
+describe('an unreadable backup folder', () => {
   const store = (): CopyStore => createFolderStore(held.folder, async () => 0)
 
-  it('is an error that names it, not an empty folder', async () => {
+  it('throws an error with the path instead of listing no backups', async () => {
     symlinkSync('other', join(held.folder, 'other'))
     const message = `${join(held.folder, 'other')} can't be used for snapshot backups (ELOOP).\nCheck its disk`
     await expect(store().list()).rejects.toThrow(message)
@@ -53,18 +53,18 @@ describe('a folder that cannot be read', () => {
     )
   })
 
-  it('is an error too where it is the folder of all clusters', async () => {
+  it('throws when the root backup folder is unreadable', async () => {
     const file = join(held.folder, 'file')
     writeFileSync(file, '')
     await expect(createFolderStore(file, async () => 0).list()).rejects.toThrow(`${file} can't be used`)
   })
 
-  it('is left alone where it cannot be of a cluster', async () => {
+  it("ignores an unreadable entry whose name isn't a cluster name", async () => {
     symlinkSync('lost+found', join(held.folder, 'lost+found'))
     expect(await store().list()).toEqual([])
   })
 
-  it('is given up on when it does not respond', async () => {
+  it("times out when the storage doesn't respond", async () => {
     // Opening a named pipe blocks, as a dead network mount does.
     const pipe = join(held.folder, 'home.owner')
     expect(spawnSync('mkfifo', [pipe]).status).toBe(0)
@@ -77,11 +77,11 @@ describe('a folder that cannot be read', () => {
   })
 })
 
-it('is led nowhere else by a name that is none', () => {
+it('rejects a snapshot name that would escape the backup folder', () => {
   expect(() => copyFile(held.folder, { ...SNAPSHOT, name: '../x' }, 'whole')).toThrow(/lower-case/)
 })
 
-it('begins a copy only where it fits beside what the database needs', async () => {
+it('accepts an upload only if the space reserved for the database stays free', async () => {
   const withFree = (bytes: number) => createFolderStore(held.folder, async () => bytes)
   await withFree(400_000_000).requireSpace(100_000_000)
   await expect(withFree(300_000_000).requireSpace(100_000_000)).rejects.toThrow(
@@ -89,12 +89,12 @@ it('begins a copy only where it fits beside what the database needs', async () =
   )
 })
 
-it('asks for the space of a folder that the first copy makes', async () => {
+it('checks free space before the backup folder exists', async () => {
   const free = async (path: string): Promise<number> => (await statfs(path)).bavail * 10 ** 12
   await expect(createFolderStore(join(held.folder, 'new'), free).requireSpace(1)).resolves.toBeUndefined()
 })
 
-it('lets nobody else read what it holds', async () => {
+it('creates backup folders and files that only the owner can read', async () => {
   const store = createFolderStore(held.folder, async () => 0)
   const other = { ...SNAPSHOT, cluster: 'other' as typeof SNAPSHOT.cluster }
   await store.append(other, 0, (async function* () {})())
@@ -117,8 +117,8 @@ process.stdout.write(JSON.stringify({ answer, left: readdirSync(folder + '/${SNA
 
 const mayMount = spawnSync('unshare', ['-m', 'true']).status === 0
 
-describe.skipIf(!mayMount)('on a disk that runs full', () => {
-  it('says so, and gives the space back, which the database needs', async () => {
+describe.skipIf(!mayMount)('when the disk fills up', () => {
+  it('fails with copy.space and deletes the partial upload to free space for the database', async () => {
     mkdirSync(join(held.folder, 'small'))
     await build({
       stdin: { contents: PROGRAM, loader: 'ts', resolveDir: held.folder },

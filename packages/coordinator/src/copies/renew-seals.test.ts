@@ -51,7 +51,7 @@ beforeEach(async () => {
 })
 afterEach(() => held.coordinator.remove())
 
-it('a copy that was sealed by the key of its cluster opens, and is sealed by its own after the rollback period', async () => {
+it('reads a backup encrypted with the cluster-wide key, and re-encrypts it after the rollback period', async () => {
   const { context } = held.coordinator
   expect((await open(OLD, await copyKeys(context, OLD))).equals(PLAIN)).toBe(true)
   expect(await renewSeals(context, never)).toBe(1)
@@ -61,7 +61,7 @@ it('a copy that was sealed by the key of its cluster opens, and is sealed by its
   expect(await renewSeals(context, never)).toBe(0)
 })
 
-it('re-encrypts the copy of an earlier cluster too, in its own place', async () => {
+it("re-encrypts an earlier cluster's backup in that cluster's own folder", async () => {
   const { context } = held.coordinator
   const { settled, spec } = buildInput({ hosts: [] }).input
   const cluster = { name: 'home', revision: 1, generation: 1, spec, settled, createdAt: 1 }
@@ -75,11 +75,11 @@ it('re-encrypts the copy of an earlier cluster too, in its own place', async () 
   await expect(open(OLD, [SHARED])).rejects.toThrow('no copy')
 })
 
-it('the key of one copy opens no other', async () => {
+it("one backup's key doesn't decrypt another backup", async () => {
   await expect(open(NEW, [copyKeyOf(held.coordinator.context.keys.kek, OLD)])).rejects.toThrow('another key')
 })
 
-it('where it is stopped the copy stays as it was, and the next start begins anew', async () => {
+it('leaves the backup unchanged when re-encryption is aborted, and starts over next time', async () => {
   const { context } = held.coordinator
   await expect(renewSeals(context, AbortSignal.abort())).rejects.toThrow('aborted')
   expect((await open(OLD, [SHARED])).equals(PLAIN)).toBe(true)
@@ -87,7 +87,7 @@ it('where it is stopped the copy stays as it was, and the next start begins anew
   expect(await renewSeals(context, never)).toBe(1)
 })
 
-it('a damaged copy keeps no other from it, and one that was deleted meanwhile does not come back', async () => {
+it("continues past a damaged backup, and doesn't bring back one that was deleted meanwhile", async () => {
   const { context } = held.coordinator
   const rotten = snapshotOf(PLAIN, { name: 'manual-cccccccccccccccc', at: 1 })
   const gone = snapshotOf(PLAIN, { name: 'manual-dddddddddddddddd', at: 2 })

@@ -11,7 +11,7 @@ const world = useSite()
 const witnesses = async (): Promise<unknown> =>
   (await call(world.coordinator, 'GET /api/v1/audit/witnesses', { token: world.admin })).json
 
-it('tells a new head to the hosts that take it, once in five minutes at most, and gives back what they keep', async () => {
+it('sends the audit log head to capable hosts at most every five minutes, and returns their stored heads', async () => {
   const { context, hub, root, clock } = world.coordinator
   const [one, old] = world.site.hosts
   const { heads, told } = letWitness(world.coordinator, one.id, join(root, 'heads.json'))
@@ -32,7 +32,7 @@ it('tells a new head to the hosts that take it, once in five minutes at most, an
   expect(told.map(({ seq }) => seq)).toEqual([head.seq, head.seq + 2])
 })
 
-it('names a host that is cut off while it is asked', async () => {
+it('lists a host with null heads when it disconnects during the query', async () => {
   const [{ id }] = world.site.hosts
   letWitness(world.coordinator, id, join(world.coordinator.root, 'heads.json'))
   Object.assign(world.coordinator.hub.session(id) ?? {}, { send: () => Promise.reject(new Error('over')) })

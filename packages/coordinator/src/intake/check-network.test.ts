@@ -14,7 +14,7 @@ import { findBlockedJoins } from './check-network.ts'
 const REJECTING = { hasK3s: async () => true, openTcpPorts: async () => new Set([6_443, 10_250]) }
 const WELL = { hasTunnel: async () => true }
 
-describe('the paths between hosts', () => {
+describe('network check between hosts', () => {
   const world = useSite()
   const ask = async (route: Parameters<typeof call>[1]) =>
     (await call(world.coordinator, route, { token: world.admin })).json
@@ -36,7 +36,7 @@ describe('the paths between hosts', () => {
     await world.until('done')
   }
 
-  it('are probed at the ports of each role, and get ports tells what was measured', async () => {
+  it('probes the ports of each role, and the ports route shows the measurements', async () => {
     await running()
     probing(WELL, WELL)
     const { paths, findings } = await check()
@@ -51,7 +51,7 @@ describe('the paths between hosts', () => {
     expect(openings.map(({ measured }) => measured?.reached)).toEqual([1, 2, 2])
   })
 
-  it('are in the status while something is wrong, and are then looked at again soon', async () => {
+  it('shows a network fault in the status and rechecks it after a minute', async () => {
     const isDueAfter = (ms: number): boolean => (
       world.coordinator.clock.advance(ms),
       isCheckDue(world.coordinator.context, cluster())
@@ -72,7 +72,7 @@ describe('the paths between hosts', () => {
     expect([isDueAfter(59_000), isDueAfter(1_000)]).toEqual([false, true])
   })
 
-  it('leave out a host whose Drover agent is too old, and say so', async () => {
+  it('skips a host whose Drover agent is too old, with a note', async () => {
     await running()
     probing(WELL)
     expect(await check()).toMatchObject({
@@ -81,7 +81,7 @@ describe('the paths between hosts', () => {
     })
   })
 
-  it('speak against a plan where a host could not join', async () => {
+  it("adds a fatal finding to a plan when a host couldn't join", async () => {
     await world.approve(await world.forecast(SMALL))
     probing(REJECTING, {})
     const { context } = world.coordinator

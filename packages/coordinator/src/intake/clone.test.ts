@@ -15,7 +15,7 @@ import { tellFacts } from '@drover/test/kit/coordinator/scripted-host.ts'
 const ORIGINAL = '00000000-0000-4000-8000-00000000000a'
 const COPY = '00000000-0000-4000-8000-00000000000b'
 
-describe('two machines with one key', () => {
+describe('two machines with the same host key', () => {
   let coordinator: TestCoordinator
   let site: Site
   let admin: string
@@ -56,7 +56,7 @@ describe('two machines with one key', () => {
   })
   afterEach(() => coordinator.remove())
 
-  it('get nothing, the rest goes on, and status says what is waited for and what to do', async () => {
+  it('sends a cloned host no orders, continues with other hosts, and shows the wait and its fix in the status', async () => {
     await alternate()
     await begin()
     await seconds(20)
@@ -82,7 +82,7 @@ describe('two machines with one key', () => {
     })
   })
 
-  it('get their orders once the copy is gone and a person said so', async () => {
+  it('resumes orders once the clone is gone and the operator approves the host', async () => {
     await alternate()
     await begin()
     await seconds(150)
@@ -91,7 +91,7 @@ describe('two machines with one key', () => {
     expect(at().ledger.map(({ kind }) => kind)).toEqual(['binary.install', 'k3s.config', 'k3s.start'])
   })
 
-  it('are not approved while the other one was there a moment ago, nor while neither is', async () => {
+  it('refuses approval while the clone was just connected, or while neither machine is', async () => {
     await alternate()
     expect(await approve()).toMatchObject({ status: 409, json: { code: 'host.clone' } })
     coordinator.hub.disconnect(at().id)
@@ -99,7 +99,7 @@ describe('two machines with one key', () => {
     expect(await findings()).toEqual(['host.clone'])
   })
 
-  it('do not get again what one of them has had', async () => {
+  it("doesn't resend orders to a cloned host until it is approved", async () => {
     await open(ORIGINAL)
     await begin()
     await coordinator.plan()
@@ -115,7 +115,7 @@ describe('two machines with one key', () => {
     expect(given()).toBe(had + first)
   })
 
-  it('are known at once where the copy comes back after all, also by a coordinator that started anew', async () => {
+  it('detects a returning clone immediately, even after a coordinator restart', async () => {
     await alternate()
     coordinator.clock.advance(121_000)
     expect((await approve()).status).toBe(200)
@@ -132,7 +132,7 @@ describe('two machines with one key', () => {
     expect([given(), await findings()]).toEqual([had, ['host.clone']])
   })
 
-  it('get nothing in the moment between a connection and the look at where it comes from', async () => {
+  it('sends no orders to a new connection before its boot id is checked', async () => {
     await open(ORIGINAL)
     await begin()
     coordinator.hub.connect(at().id, { bootId: COPY })
@@ -140,7 +140,7 @@ describe('two machines with one key', () => {
     expect(given()).toBe(0)
   })
 
-  it('are not what one machine is that starts again and again', async () => {
+  it("doesn't mistake repeated reboots of one machine for a clone", async () => {
     for (const boot of 'cdef') await open(ORIGINAL.replace(/a$/, boot))
     await open(ORIGINAL.replace(/a$/, 'f'))
     expect(await findings()).toEqual([])

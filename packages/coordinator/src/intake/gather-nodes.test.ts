@@ -19,8 +19,8 @@ const names = (nodes: ReturnType<typeof gatherNodes>, reading: number): string[]
   return whole === null ? null : Object.keys(whole).toSorted()
 }
 
-describe('gatherNodes', () => {
-  it('holds a reading once all its parts came, in any order, and only under its own number', () => {
+describe('createNodeListAssembler', () => {
+  it('returns a reading under its own number once all parts have arrived, in any order', () => {
     expect(names(gathered(part(1, '0/1', 'a')), 1)).toEqual(['a'])
     expect(names(gathered(part(1, '1/2', 'b'), part(1, '0/2', 'a')), 1)).toEqual(['a', 'b'])
     expect(names(gathered(part(1, '0/1', 'a')), 2)).toBeNull()
@@ -32,19 +32,19 @@ describe('gatherNodes', () => {
     ['the rest is of another reading', [part(1, '0/2', 'a'), part(2, '1/2', 'b')]],
     ['another reading came in between', [part(1, '0/2', 'a'), part(2, '0/2', 'x'), part(1, '1/2', 'b')]],
     ['the number of parts changes', [part(1, '0/3', 'a'), part(1, '1/2', 'b'), part(1, '2/3', 'c')]],
-  ])('is not whole where %s', (_, messages) => {
+  ])('returns no node list when %s', (_, messages) => {
     const nodes = gathered(...messages)
     expect([names(nodes, 1), names(nodes, 2)]).toEqual([null, null])
   })
 
-  it('keeps the last whole reading while the next one comes, and then only the next', () => {
+  it('keeps the last complete reading until the next one is complete', () => {
     const nodes = gathered(part(1, '0/1', 'a'), part(2, '0/2', 'b'))
     expect([names(nodes, 1), names(nodes, 2)]).toEqual([['a'], null])
     nodes.take(part(2, '1/2', 'c'))
     expect([names(nodes, 1), names(nodes, 2)]).toEqual([null, ['b', 'c']])
   })
 
-  it('takes names that an object has of itself as names', () => {
+  it('accepts node names such as __proto__ and constructor', () => {
     expect(names(gathered(part(1, '0/1', '__proto__', 'constructor')), 1)).toEqual([
       '__proto__',
       'constructor',
@@ -62,7 +62,7 @@ it.each([
   [{ nodes: Array.from({ length: NODES_LIMITS.perPart + 1 }, (_, index) => node(String(index))) }],
   [{ nodes: [node('')] }],
   [{ nodes: [node('x'.repeat(254))] }],
-])('a message with %o is refused as malformed', (wrong) => {
+])('rejects a nodes message with %o as malformed', (wrong) => {
   expect(TO_COORDINATOR.nodes.safeParse(part(1, '0/1', 'a')).success).toBe(true)
   expect(TO_COORDINATOR.nodes.safeParse({ ...part(1, '0/1', 'a'), ...wrong }).success).toBe(false)
 })

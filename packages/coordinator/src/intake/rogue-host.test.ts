@@ -43,7 +43,7 @@ const pictureOf = ({ context, hub }: TestCoordinator, { host }: Rogue): unknown 
   })
 }
 
-describe.each(['agent', 'free host'] as const)('a lying %s', (who) => {
+describe.each(['agent', 'free host'] as const)('when a compromised %s sends false reports', (who) => {
   const held: { at?: Awaited<ReturnType<typeof rogueSite>> } = {}
   const at = () => {
     if (held.at === undefined) throw new Error('not there yet')
@@ -74,7 +74,7 @@ describe.each(['agent', 'free host'] as const)('a lying %s', (who) => {
     return { before, afterwards, others: blocking.filter((name) => name !== rogue.host.name) }
   }
 
-  it.each(OWN_FACTS)('changes nothing of others by the fact %s', async (name) => {
+  it.each(OWN_FACTS)("a false %s fact doesn't affect other hosts", async (name) => {
     const { coordinator, rogue } = at()
     const {
       before,
@@ -86,7 +86,7 @@ describe.each(['agent', 'free host'] as const)('a lying %s', (who) => {
   })
 
   it.each(Object.keys(TO_COORDINATOR) as ToCoordinator[])(
-    'changes nothing of others by the message %s',
+    "a false %s message doesn't affect other hosts",
     async (name) => {
       const { coordinator, rogue, token } = at()
       await call(coordinator, 'POST /api/v1/clusters/home/snapshots', { token, body: {} })
@@ -113,7 +113,7 @@ describe.each(['agent', 'free host'] as const)('a lying %s', (who) => {
     },
   )
 
-  it('and the cluster still does what it is asked for', async () => {
+  it('the cluster still takes a requested snapshot afterwards', async () => {
     const { coordinator, site } = at()
     const taken = (): readonly string[] => Object.keys(site.hosts[0].facts.snapshots)
     expect(taken()).toEqual([])

@@ -39,8 +39,8 @@ it('sends a host its orders once there is room again, if it rebooted while the d
   expect(newOrders(coordinator, host)).toMatchObject([{ id }])
 })
 
-describe('a session that opens late', () => {
-  it('of a host that was removed since its greeting is closed', async () => {
+describe('when a host changes between its handshake and the session opening', () => {
+  it('closes the session of a host that was removed meanwhile', async () => {
     const { hub, events } = world.coordinator
     const { id } = world.site.hosts[1]
     hub.disconnect(id)
@@ -50,7 +50,7 @@ describe('a session that opens late', () => {
     expect([hub.session(id), world.coordinator.context.world.live.get(id)]).toEqual([undefined, undefined])
   })
 
-  it('of a host that was let in since its greeting is closed, so that it comes again as one of us', async () => {
+  it('closes the session of a host that was approved meanwhile, so that it reconnects as active', async () => {
     const { hub, events, context } = world.coordinator
     const { id } = world.site.hosts[1]
     const late = hub.connect(id, { state: 'pending' })
@@ -62,7 +62,7 @@ describe('a session that opens late', () => {
     expect([hub.session(id)?.state, context.world.live.get(id)?.online]).toEqual(['active', true])
   })
 
-  it('of a host that waits to be let in stays', async () => {
+  it('keeps the session of a host that is still pending approval', async () => {
     const { hub, events, context } = world.coordinator
     const { id } = world.site.hosts[1]
     const host = context.world.hosts.get(id)
@@ -74,8 +74,8 @@ describe('a session that opens late', () => {
   })
 })
 
-describe('what a host said and waited to be heard', () => {
-  it('is as old as its arrival: neither its clock nor its facts look wrong by the wait', async () => {
+describe('queued host messages', () => {
+  it("subtracts the time in the queue from the clock offset and the facts' timestamp", async () => {
     const { hub, handlers, context, clock } = world.coordinator
     const [host] = world.site.hosts
     const session = hub.session(host.id)
@@ -88,8 +88,8 @@ describe('what a host said and waited to be heard', () => {
   })
 })
 
-describe('the log of a host', () => {
-  it('that disconnects when it is asked is an answer, and nothing waits for it afterwards', async () => {
+describe('host log queries', () => {
+  it('returns host.offline and leaves no pending query when the host disconnects', async () => {
     const { hub, context } = world.coordinator
     const { id } = world.site.hosts[1]
     const session = hub.connect(id)

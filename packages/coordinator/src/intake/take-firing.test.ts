@@ -79,8 +79,8 @@ const bringUp = async (): Promise<void> => {
   await driveUntil(coordinator, site, { until: () => runState(coordinator) === 'done' })
 }
 
-describe('what a host fired by itself', () => {
-  it('is kept once and told, although no order was sent', async () => {
+describe("results of a host's scheduled jobs", () => {
+  it('stores a result once and emits an event, although no order was sent', async () => {
     await bringUp()
     await tell({ order: ORDER, attempt: 1, state: 'received' })
     expect(await said()).toEqual([])
@@ -102,7 +102,7 @@ describe('what a host fired by itself', () => {
     expect(runState(coordinator)).toBe('done')
   })
 
-  it('says what went wrong, each attempt by itself and each host by itself', async () => {
+  it('emits a separate failure event for each attempt and each host', async () => {
     await bringUp()
     await tell({ ...failed, order: ORDER, attempt: 1, state: 'failed' })
     await tell(
@@ -135,7 +135,7 @@ describe('what a host fired by itself', () => {
     ])
   })
 
-  it('tells by name what it removed of what was kept around changes', async () => {
+  it('names the old snapshots and folders that a cleanup job removed', async () => {
     await bringUp()
     const tidy = OrderIdSchema.parse('tidy-kept-20261121t1801z')
     await tell({
@@ -155,7 +155,7 @@ describe('what a host fired by itself', () => {
     ])
   })
 
-  it('is listed with its tries and the next planned time, and missed ones are found until one is taken', async () => {
+  it('lists jobs with their attempts and next time, and reports a missed snapshot until one succeeds', async () => {
     await bringUp()
     const { coordinator } = world()
     const token = await coordinator.token('viewer')
@@ -227,12 +227,12 @@ describe('what a host fired by itself', () => {
     expect(known).toHaveLength(4)
   })
 
-  it('of a host without a cluster is dropped, and the host told that it was taken', async () => {
+  it('acknowledges and drops a result from a host without a cluster', async () => {
     await tell(done)
     expect(await said()).toEqual([])
   })
 
-  it('is shown with the schedule that the host keeps', async () => {
+  it("shows the host's schedule in the cluster response", async () => {
     await bringUp()
     const { coordinator } = world()
     const { json } = await call(coordinator, 'GET /api/v1/clusters/home', {

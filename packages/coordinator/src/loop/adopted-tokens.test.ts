@@ -18,7 +18,7 @@ const sealed = async (value: unknown, order = ABOUT.id): Promise<string> => {
   return toText(await sealSecret(utf8(JSON.stringify(value)), context, key))
 }
 
-it('are opened from the result of the order that asked for them, and stored under the key', async () => {
+it("decrypts an adopted cluster's tokens from the order's result and encrypts them for storage", async () => {
   const { log, lines } = createQuietLog()
   const context = { keys: { kek }, now: () => 5, log } as unknown as Parameters<typeof adoptedTokens>[0]
   const rows = await adoptedTokens(context, ended({ sealed: await sealed({ server: 's', agent: 'a' }) }))

@@ -53,9 +53,9 @@ const forget = async (later: () => Promise<void>): Promise<void> => {
 }
 const isHeld = (): boolean => isHeldAfterRestore(world.coordinator.context.world)
 
-describe('a rotation of certificates that the backup lacks', () => {
+describe('when the restored database predates a certificate rotation', () => {
   it.each(['certificates', 'ca'])(
-    "doesn't keep `rotate %s` from giving every host new ones",
+    '`rotate %s` still gives every host new certificates',
     async (what) => {
       await create()
       await forget(() => carryOut(post('rotation', { what: 'certificates' })))
@@ -65,7 +65,7 @@ describe('a rotation of certificates that the backup lacks', () => {
   )
 })
 
-describe('a snapshot restore that the backup lacks', () => {
+describe('when the restored database predates a snapshot restore', () => {
   const restoreSnapshot = async (): Promise<void> => {
     await carryOut(post('restoration', { snapshot: null, without: [] }))
   }
@@ -82,7 +82,7 @@ describe('a snapshot restore that the backup lacks', () => {
     return [...new Set(orders.filter(({ kind }) => kind !== 'snapshot.copy').map((one) => one.incarnation))]
   }
 
-  it('refuses another restore, which would count as done, until the spec has been applied', async () => {
+  it('refuses another snapshot restore, which would look already done, until the spec is applied again', async () => {
     await createWithSnapshot()
     await forget(restoreSnapshot)
     const refused = await post('restoration', { snapshot: null, without: [] })
@@ -91,7 +91,7 @@ describe('a snapshot restore that the backup lacks', () => {
     expect(await incarnationsOf(restoreSnapshot)).toEqual([3])
   })
 
-  it("doesn't keep the cluster from being released", async () => {
+  it('the cluster can still be released', async () => {
     await createWithSnapshot()
     await forget(restoreSnapshot)
     await cutHost(world.coordinator, world.site.hosts[1])
@@ -100,7 +100,7 @@ describe('a snapshot restore that the backup lacks', () => {
     expect(world.coordinator.context.world.clusters.size).toBe(0)
   })
 
-  it('is accepted with the spec where the backup lacks the cluster too', async () => {
+  it('takes the incarnation from the hosts when the database lacks the cluster too', async () => {
     await forget(() => createWithSnapshot().then(restoreSnapshot))
     const plan = await world.forecast()
     expect(plan.text).toContain('finding.tokens-kept')
@@ -109,7 +109,7 @@ describe('a snapshot restore that the backup lacks', () => {
   })
 })
 
-it('keeps counting an abandoned restart of a cut-off server, and records its late result', async () => {
+it("keeps counting an unreachable server's abandoned restart across a database restore, and records its late result", async () => {
   await create()
   const [server] = world.site.hosts
   await world.approve(await world.forecast(CHANGED))
@@ -132,10 +132,10 @@ it('keeps counting an abandoned restart of a cut-off server, and records its lat
   expect(world.coordinator.context.world.runs.get('home')?.state.kind).toBe('paused')
 })
 
-describe('a hold that begins while a task is running', () => {
+describe('when a restore hold begins while a task is running', () => {
   const hold = () => beginHold(world.coordinator.context, { detectedBy: 'node-1', epochSeen: 0 })
 
-  it('keeps the task from the remaining clusters', async () => {
+  it('the task skips the remaining clusters', async () => {
     await world.begin()
     const { context } = world.coordinator
     const clusters = [...context.world.clusters.values()].map((cluster) => ({ ...cluster, name: 'lab' }))
@@ -145,7 +145,7 @@ describe('a hold that begins while a task is running', () => {
     expect(perCluster).toHaveBeenCalledOnce()
   })
 
-  it("keeps a policy's plan from being approved", async () => {
+  it("a policy's plan isn't approved", async () => {
     await create()
     const { context } = world.coordinator
     const [cluster, run] = [context.world.clusters.get('home'), context.world.runs.get('home')]
@@ -165,7 +165,7 @@ describe('a hold that begins while a task is running', () => {
   })
 })
 
-describe('no hold begins', () => {
+describe('false alarms of a restored database', () => {
   const greet = ({ keys }: ScriptedHost, facts: Partial<HelloFacts> = {}) =>
     world.coordinator.decide.resume({
       ...greetingOf(keys, { facts: { ...keys.facts, ...facts } }),
@@ -178,7 +178,7 @@ describe('no hold begins', () => {
   it.each([
     ['enrolled', enrolHost],
     ['taken back', takeBack],
-  ])('at a restart, where a host was %s with earlier orders in its journal', async (_, admit) => {
+  ])('starts no restore hold after a restart when a host was %s with earlier orders in its journal', async (_, admit) => {
     const plain = makeScriptedHost({ name: 'used', ip: '10.0.0.19' })
     const facts = { ...plain.keys.facts, journalHead: { count: 3, hash: null } }
     const host = { ...plain, keys: { ...plain.keys, facts } }
@@ -190,7 +190,7 @@ describe('no hold begins', () => {
     expect(isHeld()).toBe(false)
   })
 
-  it("when a host reconnects whose first greeting couldn't be stored on a full disk", async () => {
+  it('starts no restore hold when a host reconnects after a full disk kept its first handshake from being stored', async () => {
     await restartWith(world)
     const [{ context }, [host]] = [world.coordinator, world.site.hosts]
     const transaction = vi.spyOn(context.db, 'transaction').mockImplementation(() => {

@@ -23,10 +23,10 @@ const finish = async (plan: Awaited<ReturnType<typeof api>>) => {
 }
 const REFUSED = { status: 409, json: { code: 'forecast.stale' } }
 
-describe('a plan that was made before another one was approved', () => {
+describe('a plan created before another plan was approved', () => {
   beforeEach(async () => finish(await world.forecast()))
 
-  it("is refused, so it can't undo a change that needed no step", async () => {
+  it("is rejected, so it can't undo a spec change that needed no step", async () => {
     const old = await world.forecast(withRepair('30m'))
     await finish(await world.forecast(withRepair('15m')))
     const answer = await world.approve(old)
@@ -35,7 +35,7 @@ describe('a plan that was made before another one was approved', () => {
     expect(cluster().spec.repair).toEqual({ after: '15m' })
   })
 
-  it('is refused after a rotation, which leaves the spec as it is', async () => {
+  it('is rejected after a rotation, although the spec is unchanged', async () => {
     const old = await world.forecast(withRepair('30m'))
     await finish(await api('POST /api/v1/clusters/home/rotation', { what: 'certificates' }))
     const answer = await world.approve(old)
@@ -51,7 +51,7 @@ describe('a plan that was made before another one was approved', () => {
     expect((await api(`GET /api/v1/forecasts/${second}/outline`)).json).toMatchObject({ state: 'overtaken' })
   })
 
-  it('is refused where the approval came while the plan was being made', async () => {
+  it('is rejected when the other approval happened while it was being created', async () => {
     const readBefore = cluster()
     await finish(await world.forecast(withRepair('15m')))
     const { row } = await askRotation(world.coordinator.context, readBefore, {
@@ -62,7 +62,7 @@ describe('a plan that was made before another one was approved', () => {
     expect(cluster().spec.repair).toEqual({ after: '15m' })
   })
 
-  it('is refused also where 0.1.0 made it, without a revision', async () => {
+  it('is rejected even if version 0.1.0 stored it without a base revision', async () => {
     const old = await world.forecast(withRepair('30m'))
     await world.coordinator.context.db.updateTable('forecast').set({ base_revision: null }).execute()
     await finish(await world.forecast(withRepair('15m')))
@@ -70,7 +70,7 @@ describe('a plan that was made before another one was approved', () => {
   })
 })
 
-it("doesn't create a cluster again that was created and deleted since the plan was made", async () => {
+it('rejects an old plan for a cluster that has since been created and deleted', async () => {
   const old = await world.forecast()
   await finish(await world.forecast())
   await finish(await api('POST /api/v1/clusters/home/deletion', { confirm: 'home', without: [] }))

@@ -25,7 +25,7 @@ const withAgents = async (coordinator: TestCoordinator): Promise<Site> => {
   return { hosts: [...hosts, more], nodes }
 }
 
-describe('an agent that is away while its cluster goes over to another k3s', () => {
+describe('an agent node that is offline during a k3s upgrade', () => {
   const world = useSite(withAgents)
   const third = (): ScriptedHost => {
     const host = world.site.hosts[2]
@@ -51,7 +51,7 @@ describe('an agent that is away while its cluster goes over to another k3s', () 
   const read = async (path: string): Promise<string> =>
     (await call(world.coordinator, `GET /api/v1/${path}`, { token: world.admin })).text
 
-  it('is left out and named; when it is back it gets the k3s in a run of its own', async () => {
+  it('is skipped and reported, then upgraded in a separate run when it returns', async () => {
     await upgradeWithout()
     expect(world.site.hosts.map(runs)).toEqual(['v1.36.3+k3s1', 'v1.36.3+k3s1', 'v1.36.2+k3s1'])
     const run = world.coordinator.context.world.runs.get('home')
@@ -76,7 +76,7 @@ describe('an agent that is away while its cluster goes over to another k3s', () 
     )
   })
 
-  it('gets nothing by itself where another host has changed too: nobody has seen that plan', async () => {
+  it("isn't upgraded automatically when another host needs changes too", async () => {
     await upgradeWithout()
     const [, second] = world.site.hosts
     second.facts = { ...second.facts, config: { text: 'debug: true\n', overridden: {} } }
@@ -86,7 +86,7 @@ describe('an agent that is away while its cluster goes over to another k3s', () 
     expect(await read('clusters/home')).toContain('finding.catch-up-blocked')
   })
 
-  it('and that lacks nothing once it is back is forgotten', async () => {
+  it('is dropped from the skipped hosts when it returns already up to date', async () => {
     await upgradeWithout()
     const [, second] = world.site.hosts
     const { binary, k3s } = second.facts

@@ -2,7 +2,7 @@ import { rmSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import { dieAndGoOn, liveInPeace, makeTemplate } from '@drover/test/kit/coordinator/crash-lane.ts'
 
-it('a coordinator killed before and after each commit of a whole life goes on, and the hosts have begun nothing twice', async () => {
+it("resumes without repeating a step when killed before or after any commit in a cluster's lifecycle", async () => {
   const template = await makeTemplate()
   const { moments, ledger } = await liveInPeace(template)
   expect(moments).toBeGreaterThan(100)

@@ -17,13 +17,13 @@ beforeAll(async () => {
 })
 afterAll(() => rmSync(world.template, { recursive: true, force: true }))
 
-describe('a coordinator that is killed before and after a commit', () => {
-  it('begins each step once where nothing kills it', () => {
+describe('coordinator crash recovery', () => {
+  it("runs each step once when the coordinator isn't killed", () => {
     expect(world.ledger).toEqual(LEDGER)
   })
 
   it.each(Array.from({ length: SAMPLE }, (_, index) => index))(
-    'goes on, and the hosts have begun nothing twice: sample %i',
+    'resumes without repeating a step after a kill at sampled crash point %i',
     async (index) => {
       // Odd crash points are before a commit and even ones after it. The sample has both, spread over the
       // cluster's lifecycle.

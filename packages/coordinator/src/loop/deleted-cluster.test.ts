@@ -18,7 +18,7 @@ const deleteCluster = async (): Promise<void> => {
   await world.until('done')
 }
 
-it("doesn't leave the errors of a deleted cluster to the next one of its name", async () => {
+it("clears a deleted cluster's errors, so that a new cluster with its name doesn't inherit them", async () => {
   await world.begin()
   await world.until('done')
   const { copyErrors, recovery, tasks } = world.coordinator.context.world
@@ -37,7 +37,7 @@ it("doesn't leave the errors of a deleted cluster to the next one of its name", 
   expect([copyErrors.size, recovery.tokenReads.size, failures.size]).toEqual([0, 0, 0])
 })
 
-it('records the late result of an adoption after the deletion, but stores no tokens under the name', async () => {
+it("records an adoption result that arrives after the cluster's deletion, but stores no tokens", async () => {
   const [{ coordinator }, [host]] = [world, world.site.hosts]
   const { db, keys } = coordinator.context
   await world.begin()

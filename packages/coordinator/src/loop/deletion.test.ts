@@ -16,7 +16,7 @@ const BRING_UP = [
 ]
 
 describe('deleting a cluster', () => {
-  it('takes k3s off its hosts, agents first, forgets it, and its hosts are free', async () => {
+  it('uninstalls k3s, agents first, then forgets the cluster and frees its hosts', async () => {
     await begin()
     await until('done')
     const token = await world.coordinator.token('viewer', { cluster: 'home' })
@@ -48,7 +48,7 @@ describe('deleting a cluster', () => {
     expect(again).toMatchObject({ status: 201 })
   })
 
-  it('is forecast on what the hosts are once the steps of the run before have ended there', async () => {
+  it("waits for a cancelled run's remaining steps before planning the deletion", async () => {
     const run = await begin()
     await world.coordinator.plan()
     await call(world.coordinator, `POST /api/v1/runs/${run}/cancel`, { token: world.admin, body: {} })
@@ -76,7 +76,7 @@ describe('deleting a cluster', () => {
     ])
   })
 
-  it('is refused while a step of a run that is over does not end', async () => {
+  it("refuses the deletion while a cancelled run's step is still running", async () => {
     const run = await begin()
     await world.coordinator.plan()
     await call(world.coordinator, `POST /api/v1/runs/${run}/cancel`, { token: world.admin, body: {} })
@@ -94,7 +94,7 @@ describe('deleting a cluster', () => {
     })
   })
 
-  it('goes on without a host that never comes back, once a person has said so', async () => {
+  it('skips a permanently lost host once the operator names it', async () => {
     await begin()
     await until('done')
     const ask = (without: readonly string[]): Promise<TestAnswer> =>
@@ -132,7 +132,7 @@ describe('deleting a cluster', () => {
     expect(ledger().filter((line) => line.endsWith('uninstall'))).toEqual(['node-1 k3s.uninstall'])
   })
 
-  it('is planned only under its own approval, and withdrawn by another one', async () => {
+  it('deletes nothing without approval, and withdraws the deletion when another plan is approved', async () => {
     await begin()
     await until('done')
     const asked = await call(world.coordinator, 'POST /api/v1/clusters/home/deletion', {

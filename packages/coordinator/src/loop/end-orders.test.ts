@@ -47,7 +47,7 @@ const declareLost = async (host: ScriptedHost) => {
   await endOrders(world.coordinator.context)
 }
 
-describe('an upload', () => {
+describe('a backup upload order', () => {
   it('is abandoned when its host has been unreachable for a minute, and is not sent again', async () => {
     await bringUp()
     const [server] = world.site.hosts
@@ -84,7 +84,7 @@ describe('an upload', () => {
   })
 })
 
-describe('a restart on a server that is cut off', () => {
+describe('a restart order on an unreachable server', () => {
   /** The server executes the restart but disconnects before it reports. Then the deadline passes. */
   const restartAndCut = async () => {
     await bringUp()
@@ -109,7 +109,7 @@ describe('a restart on a server that is cut off', () => {
       .filter(({ endedAt }) => endedAt === null)
       .map(({ change }) => change)
 
-  it('is abandoned, but stays the one change of its cluster until the late result is recorded', async () => {
+  it('is abandoned, but blocks other changes in the cluster until its late result is recorded', async () => {
     const { host, id, run } = await restartAndCut()
     expect((await api(`GET /api/v1/runs/${run}`)).json['orders']).toContainEqual(
       expect.objectContaining({
@@ -129,7 +129,7 @@ describe('a restart on a server that is cut off', () => {
     await world.until('done')
   })
 
-  it('stops counting when the host is declared lost, and a result after that is still recorded', async () => {
+  it('stops blocking when the host is declared lost, and a later result is still recorded', async () => {
     const { host, id, run } = await restartAndCut()
     await api(`POST /api/v1/runs/${run}/cancel`)
     await declareLost(host)

@@ -27,8 +27,8 @@ const watch = async (state: string): Promise<Set<string>> => {
   return seen
 }
 
-describe('three servers', () => {
-  it('become members one at a time, each promoted by the first, and the agent does not wait for them', async () => {
+describe('a cluster with three etcd servers', () => {
+  it('joins the servers one at a time, each promoted by the first, without delaying the agent node', async () => {
     await begin()
     expect([...(await watch('done'))]).toEqual([
       '0 voters, 0 learners',
@@ -46,7 +46,7 @@ describe('three servers', () => {
     expect((await forecast(LARGE)).json['quiet']).toBe(true)
   })
 
-  it('are shown with who leads and what may be lost', async () => {
+  it('shows the etcd leader and how many servers may fail', async () => {
     await begin()
     await until('done')
     for (const node of ['node-1', 'node-3'])
@@ -78,7 +78,7 @@ describe('three servers', () => {
     expect((await get('clusters/home/members')).json).toMatchObject({ voters: 3, healthy: 2, tolerates: 0 })
   })
 
-  it('keep an API that is up while the first of them is away', async () => {
+  it('reports the API as up while the first server is offline', async () => {
     await begin()
     await until('done')
     const [first] = world.site.hosts
@@ -92,7 +92,7 @@ describe('three servers', () => {
     })
   })
 
-  it('give a kubeconfig while the first of them is away, through another one', async () => {
+  it('gets a kubeconfig from another server while the first is offline', async () => {
     await begin()
     await until('done')
     const [first] = world.site.hosts
@@ -113,7 +113,7 @@ describe('three servers', () => {
     expect(sent('kubeconfig.read')).toEqual(['node-3', 'node-4'])
   })
 
-  it('each keep the schedule of the spec, later by their places', async () => {
+  it('sets the snapshot schedule on each server, with staggered offsets', async () => {
     await begin(LARGE.replace('snapshots: false\n', ''))
     await until('done')
     expect(sent('schedule.set')).toEqual(['node-1', 'node-3', 'node-4'])
@@ -140,7 +140,7 @@ describe('three servers', () => {
     for (let second = 0; second < times; second += 1) await step(world.coordinator, world.site)
   }
 
-  it('take a snapshot through one that does not lead, once', async () => {
+  it("takes a requested snapshot once, on a server that isn't the leader", async () => {
     await begin()
     await until('done')
     const id = await ask()
@@ -149,7 +149,7 @@ describe('three servers', () => {
     expect(sent('snapshot.take')).toEqual(['node-3'])
   })
 
-  it('take it through another one where the first cannot, and say what the last one said where none can', async () => {
+  it('retries a failed snapshot on another server, and reports the last error when all fail', async () => {
     await begin()
     await until('done')
     const [, , third, fourth] = world.site.hosts
@@ -169,7 +169,7 @@ describe('three servers', () => {
     })
   })
 
-  it('take it through one that is there where another is away', async () => {
+  it('takes a snapshot on an online server when another is offline', async () => {
     await begin()
     await until('done')
     const [, , third] = world.site.hosts
@@ -180,7 +180,7 @@ describe('three servers', () => {
     expect(sent('snapshot.take')).toEqual(['node-4'])
   })
 
-  it('are deleted with their agent, agents first', async () => {
+  it('uninstalls all servers and the agent node when the cluster is deleted', async () => {
     await begin()
     await until('done')
     const asked = await call(world.coordinator, 'POST /api/v1/clusters/home/deletion', {
@@ -196,14 +196,14 @@ describe('three servers', () => {
 })
 
 describe('one server on SQLite', () => {
-  it('has no members of etcd', async () => {
+  it('returns etcd.none when etcd members are requested', async () => {
     await begin(SMALL.replace('{ select: { role: server } }', '{ names: [node-1] }'))
     await until('done')
     expect(await get('clusters/home/members')).toMatchObject({ status: 409, json: { code: 'etcd.none' } })
     expect((await get('clusters/home')).json['etcd']).toBeNull()
   })
 
-  it('goes to etcd once, with a snapshot before and the others after, when its spec asks for three', async () => {
+  it('takes a snapshot, migrates to etcd once and joins the others when the spec grows to three servers', async () => {
     await begin(LARGE.replace('[node-1, node-3, node-4]', '[node-1]'))
     await until('done')
     await begin(LARGE)
@@ -214,7 +214,7 @@ describe('one server on SQLite', () => {
   })
 })
 
-it('a deletion goes on where k3s fails on a server after it was approved', async () => {
+it('continues a deletion when k3s fails on a server after approval', async () => {
   await begin()
   await until('done')
   const deletion = { token: world.admin, body: { confirm: 'home' } }

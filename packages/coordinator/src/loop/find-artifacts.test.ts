@@ -4,7 +4,7 @@ import { startTestCoordinator } from '@drover/test/kit/coordinator/coordinator.t
 import { expect, it } from 'vitest'
 import { findArtifacts } from './find-artifacts.ts'
 
-it('names image archives that the cache lacks, of the architectures that hosts have, before anything is changed', async () => {
+it('reports image archives missing from the cache, only for the architectures in use', async () => {
   const coordinator = await startTestCoordinator()
   const archive = (arch: string) => [
     { name: `k3s-airgap-images-${arch}.tar.zst`, sha256: arch === 'amd64' ? 'a'.repeat(64) : 'b'.repeat(64) },

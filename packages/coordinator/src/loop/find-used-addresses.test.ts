@@ -43,7 +43,7 @@ it.each<[Outcome, readonly string[]]>([
   ['refused', ['fatal']],
   ['open', ['fatal']],
   ['timeout', ['asks']],
-])('a server dials the address that is to be shared: %s', async (outcome, levels) => {
+])('probes a new virtual IP and sets the finding level for the outcome %s', async (outcome, levels) => {
   expect(await planned(outcome)).toEqual(levels)
   expect(asked()).toMatchObject([
     { from: '10.0.0.11', targets: [{ host: held.one.id, ip: '10.0.0.50', port: 6443 }] },
@@ -51,7 +51,7 @@ it.each<[Outcome, readonly string[]]>([
   expect(held.coordinator.context.world.dialled.size).toBe(0)
 })
 
-it('dials all addresses of a pool, but none outside of its own network', async () => {
+it("probes every address of a pool, but none outside the server's subnet", async () => {
   const pools = 'addons: [{ name: metallb, pool: [10.0.0.100-10.0.0.150, 10.0.9.0/24] }]'
   expect(await planned('refused', SPEC.replace(/^vip.*/m, pools))).toEqual(['fatal'])
   expect(asked().map(({ targets }) => [targets[0]?.ip, targets.at(-1)?.ip])).toEqual([

@@ -8,7 +8,7 @@ const world = useSite()
 const ALONE = SMALL.replace('agents: { select: { role: worker } }\n', '')
 const isForced = (params: unknown): boolean => (params as { readonly force?: true }).force === true
 
-it('a drain that budgets hold up asks, and is forced once a person says so, in this run alone', async () => {
+it('a drain blocked by a PodDisruptionBudget needs attention, and the operator can force it for that run only', async () => {
   await world.begin()
   await world.until('done')
   const [server] = world.site.hosts

@@ -91,8 +91,8 @@ beforeEach(async () => {
 })
 afterEach(() => world.coordinator.remove())
 
-describe('copies of snapshots', () => {
-  it('are made without anybody asking, the newest first, one at a time', async () => {
+describe('snapshot backups', () => {
+  it('uploads snapshots automatically, newest first and one at a time', async () => {
     hold('snapshot-20260101t0000z', 'snapshot-20260102t0000z')
     await pass(8)
     expect(copyOrders().map((order) => snapshotIn(order).name)).toEqual([
@@ -105,7 +105,7 @@ describe('copies of snapshots', () => {
     ])
   })
 
-  it('are made of what a server has alone: whatever an agent tells, it gets no order and no key, and displaces nothing', async () => {
+  it('ignores snapshots reported by an agent node, which gets no upload order or key', async () => {
     hold('snapshot-20260101t0000z')
     await pass(4)
     const [, agent] = world.site.hosts
@@ -121,7 +121,7 @@ describe('copies of snapshots', () => {
     )
   })
 
-  it('are in no forecast and hold no run up', async () => {
+  it("uploads appear in no plan and don't block a run", async () => {
     world.brings = false
     hold('manual-aaaaaaaaaaaaaaaa')
     world.site.hosts[0].script = (order) =>
@@ -135,7 +135,7 @@ describe('copies of snapshots', () => {
     await driveUntil(world.coordinator, world.site, { until: () => runState(world.coordinator) === 'done' })
   })
 
-  it('that a host forbids are asked for less and less, however many it has, and status says so', async () => {
+  it("backs off when a host's policy forbids uploads, and shows that in the status", async () => {
     world.brings = false
     hold('manual-aaaaaaaaaaaaaaaa', 'manual-bbbbbbbbbbbbbbbb', 'manual-cccccccccccccccc')
     const message = '/etc/drover/policy.json: deny_types holds snapshot.copy'
@@ -153,7 +153,7 @@ describe('copies of snapshots', () => {
     ])
   })
 
-  it('that fail are tried again after a minute, not at once; also those that ended well and are not here', async () => {
+  it('retries with backoff an upload that failed, or that succeeded without a backup arriving', async () => {
     world.brings = false
     hold('manual-aaaaaaaaaaaaaaaa')
     world.site.hosts[0].script = (order) =>
@@ -174,7 +174,7 @@ describe('copies of snapshots', () => {
     expect(world.coordinator.context.world.copyTries.size).toBe(0)
   })
 
-  it('wait quietly for a host that is away', async () => {
+  it('orders no upload until an offline server is back', async () => {
     await cutHost(world.coordinator, world.site.hosts[0])
     hold('manual-aaaaaaaaaaaaaaaa')
     await pass(5)
@@ -184,7 +184,7 @@ describe('copies of snapshots', () => {
     expect(copyOrders()).toHaveLength(1)
   })
 
-  it('stay as many as the schedule keeps, and go where newer ones have come', async () => {
+  it('retains as many backups as the schedule keeps, and prunes older ones', async () => {
     await approve(
       await post('clusters/home/forecast', {
         spec: SMALL.replace('snapshots: false', 'snapshots: { schedule: "0 * * * *", keep: 2 }'),
@@ -211,11 +211,11 @@ describe('copies of snapshots', () => {
   })
 })
 
-describe('a copy and its snapshot', () => {
+describe('a backup and its snapshot', () => {
   const NAME = 'manual-aaaaaaaaaaaaaaaa'
   const OTHER = 'manual-bbbbbbbbbbbbbbbb'
 
-  it('go together', async () => {
+  it('deletes the backup when its snapshot is deleted', async () => {
     hold(NAME, OTHER)
     await pass(6)
     await approve(await post(`clusters/home/snapshots/${NAME}/deletion`))
@@ -225,7 +225,7 @@ describe('a copy and its snapshot', () => {
     expect(world.coordinator.context.world.copies.size).toBe(1)
   })
 
-  it('are deleted on the host, not behind its back', async () => {
+  it('refuses to delete a backup whose snapshot is still on a server', async () => {
     hold(NAME)
     await pass(4)
     expect(
@@ -235,7 +235,7 @@ describe('a copy and its snapshot', () => {
     ).toMatchObject({ status: 409, json: { code: 'resource.conflict' } })
   })
 
-  it('the copy serves a restore where the host has lost its snapshot', async () => {
+  it('restores from the backup when the server has lost the snapshot', async () => {
     hold(NAME, OTHER)
     await pass(6)
     hold()
@@ -258,7 +258,7 @@ describe('a copy and its snapshot', () => {
     expect((await post('clusters/home/restoration', { snapshot: 'nothing' })).status).toBe(404)
   })
 
-  it('part where the cluster is deleted: the copy stays, can be opened, and can be deleted', async () => {
+  it("keeps a deleted cluster's backup, which can still be downloaded and deleted", async () => {
     hold(NAME)
     await pass(4)
     const forecast = await post('clusters/home/deletion', { confirm: 'home' })

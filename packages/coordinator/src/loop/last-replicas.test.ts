@@ -38,13 +38,13 @@ it('a plan names the Longhorn volumes whose last healthy replica is on a host th
   expect(refreshes(), 'the server is asked where the replicas are now').toBe(before + 1)
 })
 
-it("a plan warns that they are lost where the host isn't drained", async () => {
+it("a plan warns that Longhorn volumes will be lost when the leaving host isn't drained", async () => {
   Object.assign(world.site.nodes['node-2'] ?? {}, { cordoned: true })
   await step(world.coordinator, world.site)
   expect((await world.forecast(ALONE)).text).toMatch(/finding\.longhorn-loses[^}]*shop\/db, shop\/files/)
 })
 
-it('a run that waits for a last replica asks, and does not offer to force the drain', async () => {
+it('a drain blocked by a last Longhorn replica needs attention, without offering to force it', async () => {
   const message = 'node-2 has the last healthy Longhorn replica of shop/db'
   world.site.hosts[0].script = ({ kind }) =>
     kind === 'node.drain' ? { code: 'node.last-replica', message } : null

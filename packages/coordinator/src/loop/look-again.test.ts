@@ -37,14 +37,14 @@ const answerWhenAsked = async (port: string): Promise<void> => {
   }
 }
 
-it('judges what hosts say when they are asked, not what they said earlier', async () => {
+it('plans with a freshly requested inventory instead of the stored one', async () => {
   held.coordinator.clock.advance(30_000)
   const [answer] = await Promise.all([plan(), answerWhenAsked('tcp/6443 (other)')])
   expect(answer.text).toContain('tcp/6443 (other)')
   expect(asked()).toEqual([1, 1])
 })
 
-it('asks nobody who has just spoken, nobody who is away, and no member that has its k3s', async () => {
+it('requests no inventory from a host that just reported or already runs k3s', async () => {
   expect((await plan()).status).toBe(201)
   expect(asked()).toEqual([0, 0])
   const forecast = (await plan()).json
@@ -58,7 +58,7 @@ it('asks nobody who has just spoken, nobody who is away, and no member that has 
   expect(asked()).toEqual([0, 0])
 })
 
-it('plans without a host that is away', async () => {
+it('plans without waiting for offline hosts', async () => {
   await cutHost(held.coordinator, held.site.hosts[0])
   await cutHost(held.coordinator, held.site.hosts[1])
   held.coordinator.clock.advance(30_000)

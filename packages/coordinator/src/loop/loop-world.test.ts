@@ -18,7 +18,7 @@ const BRING_UP = [
 ]
 
 describe('a run', () => {
-  it('sends each order once, in the order of the rules, and is done when the cluster is as the spec says', async () => {
+  it('sends each order once, in rule order, and finishes when the cluster matches the spec', async () => {
     const run = await begin()
     await until('done')
     expect(ledger()).toEqual(BRING_UP)
@@ -34,7 +34,7 @@ describe('a run', () => {
     expect(again.json['quiet']).toBe(true)
   })
 
-  it('asks after the retries that were approved along, and goes on when told to', async () => {
+  it('needs attention after its automatic retries fail, and continues on a manual retry', async () => {
     const run = await begin()
     const [, agent] = world.site.hosts
     agent.script = (order) =>
@@ -56,7 +56,7 @@ describe('a run', () => {
     await until('done')
   })
 
-  it('waits while something forbids to go on, goes on when that has passed, and asks when it has not after two minutes', async () => {
+  it('waits while blocked, continues when unblocked, and needs attention after two minutes of being blocked', async () => {
     const run = await begin()
     const [server] = world.site.hosts
     const held = world.coordinator.context.world
@@ -83,7 +83,7 @@ describe('a run', () => {
     await until('done')
   })
 
-  it('takes back what never left when it is cancelled, and sends nothing new until it is retried', async () => {
+  it('withdraws unsent orders when cancelled, and sends nothing new until it is retried', async () => {
     const [server, agent] = world.site.hosts
     const run = await begin()
     // The agent's connection is broken but not yet detected, so its orders stay queued.
@@ -111,7 +111,7 @@ describe('a run', () => {
     expect(ledger()).toEqual(BRING_UP)
   })
 
-  it('goes on after the coordinator was stopped in the middle, and sends nothing twice', async () => {
+  it('resumes after coordinator restarts without sending an order twice', async () => {
     await begin()
     for (let restart = 0; restart < 6; restart += 1) {
       await world.coordinator.plan()
@@ -127,7 +127,7 @@ describe('a run', () => {
     expect(world.coordinator.context.epoch).toBe(7)
   })
 
-  it('is replaced by a newer approval, whose run carries on', async () => {
+  it('is superseded by the run of a newer approval', async () => {
     const first = await begin()
     await step(world.coordinator, world.site)
     const second = await approve(await forecast(`${SMALL}options: { disable: [traefik] }\n`))
@@ -143,8 +143,8 @@ describe('a run', () => {
   })
 })
 
-describe('an approval', () => {
-  it('is refused for a host that another approval has taken meanwhile', async () => {
+describe('plan approval', () => {
+  it('is rejected when another approved plan has taken one of the hosts', async () => {
     const other = SMALL.replace('cluster: home', 'cluster: away')
     const [one, two] = await Promise.all([forecast(), forecast(other, 'away')])
     const answers = await Promise.all([approve(one), approve(two)])
@@ -153,14 +153,14 @@ describe('an approval', () => {
     expect(world.coordinator.context.world.clusters.size).toBe(1)
   })
 
-  it('is refused where the hosts are no longer as they were shown', async () => {
+  it('is rejected when the hosts have changed since the plan was created', async () => {
     const made = await forecast()
     await approve(await forecast())
     await until('done')
     expect((await approve(made)).json).toMatchObject({ code: 'forecast.stale' })
   })
 
-  it('is refused with another hash, twice, and for a fatal forecast', async () => {
+  it('is rejected for a wrong hash, a second approval or a plan with fatal findings', async () => {
     const made = await forecast()
     const wrong = await call(world.coordinator, `POST /api/v1/forecasts/${String(made.json['id'])}/approve`, {
       token: world.admin,
@@ -176,7 +176,7 @@ describe('an approval', () => {
   })
 })
 
-describe('a kubeconfig', () => {
+describe('a kubeconfig request', () => {
   const ask = async (): Promise<string> => {
     const asked = await call(world.coordinator, 'POST /api/v1/clusters/home/kubeconfig', {
       token: world.admin,
@@ -188,7 +188,7 @@ describe('a kubeconfig', () => {
   const requestOf = async (id: string): Promise<TestAnswer> =>
     call(world.coordinator, `GET /api/v1/requests/${id}`, { token: world.admin })
 
-  it('is read by a server and given sealed, without a run', async () => {
+  it('is answered by a server with a sealed kubeconfig, without a run', async () => {
     await begin()
     await until('done')
     const id = await ask()
@@ -197,7 +197,7 @@ describe('a kubeconfig', () => {
     expect(ledger().filter((line) => line.endsWith('kubeconfig.read'))).toEqual(['node-1 kubeconfig.read'])
   })
 
-  it('is refused with what the server said, and not asked again', async () => {
+  it("is refused with the server's error and not retried", async () => {
     await begin()
     await until('done')
     world.site.hosts[0].script = () => ({ message: 'no such file' })
@@ -218,8 +218,8 @@ describe('a kubeconfig', () => {
   })
 })
 
-describe('an order to a host that is away', () => {
-  it('goes out when the host is back, and once only', async () => {
+describe('an order for an offline host', () => {
+  it('is executed exactly once, after the host reconnects', async () => {
     await begin()
     await world.coordinator.plan()
     const [server] = world.site.hosts
@@ -231,7 +231,7 @@ describe('an order to a host that is away', () => {
 })
 
 describe('two clusters', () => {
-  it('share one coordinator', async () => {
+  it('one coordinator creates two clusters at the same time', async () => {
     const third = makeScriptedHost({ name: 'node-3', ip: '10.0.0.13', labels: { role: 'other' } })
     await enrolHost(world.coordinator, third)
     const spec = SMALL.replace('cluster: home', 'cluster: away')
@@ -252,8 +252,8 @@ describe('two clusters', () => {
   })
 })
 
-describe('a host whose join token limits it', () => {
-  it('to another cluster is not there for this one, and to another role is no server', async () => {
+describe('a host with a restricted join token', () => {
+  it('can only be used in the cluster and role that its join token allows', async () => {
     const other = makeScriptedHost({ name: 'node-4', ip: '10.0.0.14', labels: { role: 'other' } })
     await enrolHost(world.coordinator, other, { cluster: 'elsewhere' })
     const worker = makeScriptedHost({ name: 'node-5', ip: '10.0.0.15', labels: { role: 'fifth' } })

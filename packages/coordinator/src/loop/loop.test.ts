@@ -6,7 +6,7 @@ import { createLoop } from './loop.ts'
 beforeEach(() => void vi.useFakeTimers())
 afterEach(() => void vi.useRealTimers())
 
-it('looks at each cluster every 15 seconds, at what is open every 5, and never at all at once', async () => {
+it('polls idle clusters every 15 s and busy ones every 5 s, spread over the interval', async () => {
   const names = Array.from({ length: 120 }, (_, index) => `site-${String(index)}`)
   const clusters = new Map(names.map((name) => [name, {}]))
   const runs = new Map(names.slice(0, 20).map((name) => [name, { endedAt: null }]))
@@ -25,7 +25,7 @@ it('looks at each cluster every 15 seconds, at what is open every 5, and never a
   ).toBeLessThanOrEqual(4)
 })
 
-it('shows why a cluster cannot be planned, and logs it once for as long as the reason is the same', async () => {
+it('shows a planning failure in the status, and logs it only when the reason changes', async () => {
   const plans = new Map<string, Plan>()
   const logged: unknown[] = []
   const reasons = ['no members', 'no members', 'no CA']

@@ -40,7 +40,7 @@ const answers = async (hosts: readonly ScriptedHost[]): Promise<void> => {
   for (const host of hosts) await answerProbes(held.coordinator, host)
 }
 
-it('has the servers of etcd dial each other from their node addresses, and never again once that is known', async () => {
+it('measures round trips between etcd servers from their node addresses, and only once', async () => {
   await Promise.all([plan('etcd'), answers(held.hosts)])
   const [one, two, three] = held.hosts
   for (const host of held.hosts) {
@@ -54,12 +54,12 @@ it('has the servers of etcd dial each other from their node addresses, and never
   expect(held.coordinator.context.world.roundTrips.size).toBe(0)
 })
 
-it('asks nobody on SQLite', async () => {
+it('measures no round trips for a SQLite cluster', async () => {
   await plan('sqlite')
   expect(held.hosts.flatMap(asked)).toEqual([])
 })
 
-it('drops what another host answers, and what is asked no more', async () => {
+it('ignores a probe result from the wrong host or for a finished probe', async () => {
   const [one, two] = held.hosts
   if (one === undefined || two === undefined) throw new Error('no hosts')
   const planned = plan('etcd')

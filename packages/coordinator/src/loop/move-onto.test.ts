@@ -20,7 +20,7 @@ const withSpare =
 describe.each([
   ['the only server', { enrol: enrolSite, spec: SMALL, datastore: 'sqlite' }],
   ['all three servers', { enrol: enrolLarge, spec: LARGE, datastore: 'etcd' }],
-] as const)('after %s of a cluster have been lost', (_which, { enrol, spec, datastore }) => {
+] as const)('after losing %s of a cluster', (_which, { enrol, spec, datastore }) => {
   const world = useSite(withSpare(enrol))
   const restore = (body: object): Promise<TestAnswer> =>
     call(world.coordinator, 'POST /api/v1/clusters/home/restoration', {
@@ -49,7 +49,7 @@ describe.each([
     for (let second = 0; second < 60; second += 1) await step(world.coordinator, world.site)
   }
 
-  it('the plan holds no lock while it waits for the checksums of a release, and needs its copy afterwards', async () => {
+  it('planning holds no lock while it fetches release checksums, and fails if the backup is deleted meanwhile', async () => {
     await world.approve(await world.forecast(spec))
     await world.until('done')
     copy()
@@ -71,7 +71,7 @@ describe.each([
     expect((await planned).json).toMatchObject({ code: 'snapshot.unknown' })
   })
 
-  it('another host goes on from a copy, and the agents with it', async () => {
+  it('restores a backup onto another host and reconnects the agent nodes', async () => {
     await world.approve(await world.forecast(spec))
     await world.until('done')
     copy()
@@ -110,7 +110,7 @@ describe.each([
   it.each([
     ['node-2', 'host.in-cluster'],
     ['nobody', 'resource.unknown'],
-  ])('%s is refused: %s', async (onto, code) => {
+  ])('refuses to restore onto %s with %s', async (onto, code) => {
     await world.approve(await world.forecast(spec))
     await world.until('done')
     copy()

@@ -6,7 +6,7 @@ import { readRecentOrders } from '../store/orders.ts'
 
 const world = useSite(enrolSite)
 
-it('lets what restarts k3s expire soon: a host that gets it late is planned anew', async () => {
+it('orders that restart k3s expire after 2 minutes, and install orders after 15', async () => {
   await world.begin()
   await world.until('done')
   const orders = (await readRecentOrders(world.coordinator.context.db, 0)).map(

@@ -22,7 +22,7 @@ const siteOf = (clusters: readonly (readonly [version: string, origin: string])[
   return { asked, clock, look: () => newestReleases(context) }
 }
 
-it('asks once an hour for each minor version that is downloaded from its release', async () => {
+it('looks up each minor version once an hour, only for clusters with origin release', async () => {
   const { asked, clock, look } = siteOf(
     [
       ['v1.36.2+k3s1', 'release'],
@@ -40,7 +40,7 @@ it('asks once an hour for each minor version that is downloaded from its release
   expect(asked).toEqual(['v1.36', 'v1.36'])
 })
 
-it("knows nothing where nobody answers, and asks again: the channels themselves don't ask too often", async () => {
+it("returns null for a failed lookup and doesn't cache it", async () => {
   const { asked, look } = siteOf([['v1.36.2+k3s1', 'release']], null)
   expect([...(await look()), ...(await look())]).toEqual([
     ['v1.36', null],

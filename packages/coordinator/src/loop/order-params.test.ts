@@ -25,7 +25,7 @@ const told = (input: typeof bare, ca: string | null): readonly string[] =>
     return `${action.kind} ${input.view.hosts[action.host]?.name ?? ''}: ${params.ca ?? '-'}`
   })
 
-it('names the CA to a joiner as it starts, and not to the server that makes the cluster', () => {
+it('sends the CA to a joining host when it starts, but not to the first server', () => {
   const joins = withFacts(settled, { [hostIdOf('two')]: preparedFacts(settled, hostIdOf('two')) })
   const agent = { role: 'agent', state: 'stopped', wasActive: false, current: false, incarnation: 1 } as const
   const input = withFacts(joins, { [hostIdOf('two')]: { k3s: agent } })
@@ -35,12 +35,12 @@ it('names the CA to a joiner as it starts, and not to the server that makes the 
   expect(told(first, CA)).toContain('k3s.config one: -')
 })
 
-it('names it in the settings of whoever finds the cluster by another host', () => {
+it('sends the CA with the config of a host that joins through another host', () => {
   const lost = withFacts(settled, { [hostIdOf('two')]: { config: null } })
   expect(told(lost, CA)).toEqual([`k3s.config two: ${CA}`])
 })
 
-it('names it to whoever is taken over, but not to the server that tells the tokens', () => {
+it('sends the CA to adopted hosts, except the server that reports the tokens', () => {
   const [one, two] = [hostIdOf('one'), hostIdOf('two')]
   const claim = { cluster: ClusterNameSchema.parse('home'), incarnation: 1, seed: one }
   const runs = { version: 'v1.36.2+k3s1', sha256: 'b'.repeat(64), datastore: 'sqlite' } as const
@@ -53,7 +53,7 @@ it('names it to whoever is taken over, but not to the server that tells the toke
   expect(adopted(true)).not.toHaveProperty('ca')
 })
 
-it("tells an agent which revision of its servers' settings it takes over, unless its Drover agent is too old", () => {
+it('sends the shared settings revision to an agent node, unless its Drover agent is too old', () => {
   const changed = { ...settled, settled: { ...settled.settled, shared: 2 } }
   const { k3s } = settled.view.hosts[hostIdOf('two')]?.own ?? {}
   const input = k3s ? withFacts(changed, { [hostIdOf('two')]: { k3s: { ...k3s, shared: 1 } } }) : changed
@@ -67,7 +67,7 @@ it("tells an agent which revision of its servers' settings it takes over, unless
   expect(planCluster(changed).actions).toEqual([])
 })
 
-it('asks for new certificates only where the Drover agent can renew them', () => {
+it('requests new certificates only if the Drover agent can renew them', () => {
   const rotated = { ...settled, settled: { ...settled.settled, rotated: { certificates: 1 } } }
   const seed = seedOf(rotated)
   if (seed === undefined) throw new Error('there is no server')
@@ -77,7 +77,7 @@ it('asks for new certificates only where the Drover agent can renew them', () =>
   expect(orderParams(restart, known)).not.toHaveProperty('certificates')
 })
 
-it('says which tokens a host gets only where the Drover agent keeps that', () => {
+it('sends token revisions only if the Drover agent records them', () => {
   const rotated = { ...settled, settled: { ...settled.settled, rotated: { 'agent-token': 2 } } }
   const bareHost = withFacts(rotated, { [hostIdOf('two')]: { config: null } })
   const [config] = planCluster(bareHost).actions

@@ -7,14 +7,14 @@ import { paceMembers } from './pace-members.ts'
 const runOf = (kind: string): Forecast =>
   ({ phases: [{ lines: [{ action: { kind, class: 'membership' } }] }] }) as unknown as Forecast
 
-describe('servers that have been at rest', () => {
+describe('fast reporting on idle servers', () => {
   const world = useSite(enrolLarge)
 
   it.each([
     ['k3s.start', 1_000],
     ['etcd.promote', 250],
   ])(
-    'are asked once for a run with %s, and have 5 s to answer before they count as silent',
+    'is requested once for a run with %s, and servers get 5 s to respond before they count as unreachable',
     async (kind, everyMs) => {
       await world.approve(await world.forecast(SMALL))
       await world.until('done')

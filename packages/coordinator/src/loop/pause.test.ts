@@ -14,7 +14,7 @@ const seconds = async (count: number): Promise<void> => {
   for (let second = 0; second < count; second += 1) await step(world.coordinator, world.site)
 }
 
-it('a paused run sends nothing new, also after a restart of the coordinator, until somebody resumes it', async () => {
+it('a paused run sends nothing new until it is resumed, even after a coordinator restart', async () => {
   const run = await begin()
   await seconds(2)
   expect(await steer(run, 'pause')).toMatchObject({
@@ -40,7 +40,7 @@ it('a paused run sends nothing new, also after a restart of the coordinator, unt
   expect(await steer(run, 'resume')).toMatchObject({ status: 409 })
 })
 
-it('only what is paused can be resumed, and what is paused can be cancelled', async () => {
+it('a paused run can be cancelled, and a cancelled run can be retried but not resumed', async () => {
   const run = await begin()
   await seconds(1)
   expect(await steer(run, 'pause')).toMatchObject({ json: { state: 'paused' } })

@@ -68,7 +68,7 @@ const apply = async (forecast: ForecastShown): Promise<void> => {
 const notes = ({ findings }: ForecastShown): string => findings.map(({ said }) => render(said)).join('\n')
 const version = (): unknown => held.coordinator.context.world.clusters.get('home')?.spec.k3s.version
 
-it('a word is looked up once, and its release stays until a newer one is asked for', async () => {
+it('resolves a version alias once, and keeps that release until an upgrade is requested', async () => {
   publish('v1.36.2+k3s1', 'a')
   const first = await plan(spec('stable'))
   expect(notes(first)).toContain('k3s v1.36.2+k3s1, the release that k3s calls stable now')
@@ -88,7 +88,7 @@ it('a word is looked up once, and its release stays until a newer one is asked f
   ])
 })
 
-it('a word in the place of the same tag is something to approve: from then on it keeps the release', async () => {
+it('needs approval to replace a tag with an alias for the same release, which then stays pinned', async () => {
   publish('v1.36.2+k3s1', 'a')
   await apply(await plan(spec('v1.36.2+k3s1')))
   const worded = await plan(spec('stable'))
@@ -99,13 +99,13 @@ it('a word in the place of the same tag is something to approve: from then on it
   expect((await plan(spec('v1.36.2+k3s1'))).quiet).toBe(false)
 })
 
-it('v1.36.2 is the last build of it that was released', async () => {
+it('resolves a patch version to its latest k3s build', async () => {
   publish('v1.36.2+k3s1', 'a')
   publish('v1.36.2+k3s3', 'a')
   expect(notes(await plan(spec('1.36.2')))).toContain('k3s v1.36.2+k3s3, the newest stable release of 1.36.2')
 })
 
-it('without an answer it is the newest in the cache, and without that an error with its line', async () => {
+it('falls back to the newest cached release when upstream fails, or reports the spec line if there is none', async () => {
   const refused = await post('clusters/home/forecast', { spec: spec('1.36') })
   expect([refused.status, refused.json['faults']]).toEqual([
     422,

@@ -38,20 +38,20 @@ it.each([
   ['the same with its plus encoded', 'https://github.invalid/k3s-io/k3s/releases/tag/v1.36.2%2Bk3s1'],
   ['the tag itself, from a mirror', [200, 'v1.36.2+k3s1\n']],
   ['the tag as mirrors of images write it', [200, 'v1.36.2-k3s1']],
-] as const)('reads %s, and asks nobody else', async (_, answer) => {
+] as const)('resolves a channel from %s with a single request', async (_, answer) => {
   held.answers['/channels/stable'] = answer
   expect(await held.channels.read('stable')).toEqual({ url: `${held.base}/stable`, version: 'v1.36.2+k3s1' })
   expect(held.asked).toEqual(['/channels/stable'])
 })
 
-it('follows redirects to another place, but not for ever', async () => {
+it('follows redirects but stops in a redirect loop', async () => {
   held.answers = { '/channels/latest': '/moved/latest', '/moved/latest': [200, 'v1.36.2+k3s1'] }
   expect(await held.channels.read('latest')).toMatchObject({ version: 'v1.36.2+k3s1' })
   held.answers['/moved/latest'] = '/channels/latest'
   expect(await held.channels.read('latest')).toMatchObject({ failure: 'it returned 302' })
 })
 
-it('names the stable release where there is no such channel', async () => {
+it("includes the stable release when the channel doesn't exist", async () => {
   held.answers['/channels/stable'] = [200, 'v1.36.2+k3s1']
   expect(await held.channels.read('v1.99')).toEqual({
     url: `${held.base}/v1.99`,
@@ -65,7 +65,7 @@ it.each([
   ['a page in the way', [200, '<html>Log in to the hotel</html>'], 'it named no release'],
   ['a pre-release', '/releases/tag/v1.37.0-rc1+k3s1', 'it returned 404'],
   ['a fault', [500, ''], 'it returned 500'],
-] as const)('%s is no answer', async (_, answer, failure) => {
+] as const)('fails to resolve a channel on %s', async (_, answer, failure) => {
   held.answers['/channels/latest'] = answer
   expect(await held.channels.read('latest')).toMatchObject({
     version: null,
@@ -73,13 +73,13 @@ it.each([
   })
 })
 
-it('gives up on who does not answer', async () => {
+it("times out when the channel server doesn't respond", async () => {
   held.answers['/channels/stable'] = [0, '']
   const channels = createReleaseChannels({ base: held.base, now: () => 0, limitMs: 50 })
   expect(await channels.read('stable')).toMatchObject({ failure: 'no answer within 0.05 s' })
 })
 
-it('asks again after a while only where there was no answer, else each time', async () => {
+it('caches failed lookups for 30 s, but never successful ones', async () => {
   held.answers['/channels/stable'] = [503, '']
   expect(await held.channels.read('stable')).toMatchObject({ failure: 'it returned 503' })
   held.answers['/channels/stable'] = [200, 'v1.36.2+k3s1']
@@ -91,7 +91,7 @@ it('asks again after a while only where there was no answer, else each time', as
   expect(await held.channels.read('stable')).toMatchObject({ version: 'v1.36.3+k3s1' })
 })
 
-it('believes nobody over plain http from another machine, also after a redirect', async () => {
+it('rejects plain HTTP from a remote host, including after a redirect', async () => {
   held.answers['/channels/stable'] = 'http://mirror.invalid/stable'
   expect(await held.channels.read('stable')).toMatchObject({
     failure: 'it redirects to mirror.invalid without HTTPS',
@@ -101,7 +101,7 @@ it('believes nobody over plain http from another machine, also after a redirect'
   expect(await far.read('stable')).toMatchObject({ failure })
 })
 
-it('asks through the proxy that it is told', async () => {
+it('uses the configured proxy', async () => {
   const proxy = await startProxy()
   const proxies = { http: '', https: proxy.url, except: '' }
   const host = `update.test:${new URL(held.base).port}`
@@ -112,7 +112,7 @@ it('asks through the proxy that it is told', async () => {
   await proxy.stop()
 })
 
-it('the channels are those of the settings, else of the mirror, else upstream', () => {
+it("uses the configured channel server, then the mirror's, then upstream's", () => {
   const releaseBase = 'https://mirror.example/k3s/'
   expect(channelBaseOf({})).toBe('https://update.k3s.io/v1-release/channels')
   expect(channelBaseOf({ releaseBase })).toBe('https://mirror.example/k3s/channels')

@@ -33,14 +33,14 @@ afterEach(async () => {
 
 const read = (): ReturnType<ReleaseSums['read']> => held.sums.read('v1.36.2+k3s1', 'amd64')
 
-it('reads the list of the mirror that was named, once', async () => {
+it('fetches a checksum list from the configured mirror only once', async () => {
   expect((await Promise.all([read(), read()])).map(({ text }) => text)).toEqual(['sums', 'sums'])
   held.now = 1_000_000
   expect(await read()).toMatchObject({ text: 'sums', failure: null })
   expect(held.asked).toEqual(['/mirror/v1.36.2%2Bk3s1/sha256sum-amd64.txt'])
 })
 
-it('gives up on what does not answer, and says so', async () => {
+it("reports a timeout when the mirror doesn't respond", async () => {
   held.answer = null
   held.sums = createReleaseSums({ base: held.base, now: () => held.now, limitMs: 50 })
   expect(await read()).toMatchObject({
@@ -50,7 +50,7 @@ it('gives up on what does not answer, and says so', async () => {
   })
 })
 
-it('does not ask again for a while after a failure, then does', async () => {
+it('retries a failed checksum download only after 30 s', async () => {
   held.answer = 404
   expect(await read()).toMatchObject({ text: null, failure: 'it returned 404' })
   held.answer = 200
@@ -61,7 +61,7 @@ it('does not ask again for a while after a failure, then does', async () => {
   expect(held.asked).toHaveLength(2)
 })
 
-it('believes no sums over plain http from another machine, also after a redirect', async () => {
+it('rejects checksums over plain HTTP from a remote host, including after a redirect', async () => {
   const plain = "checksums aren't believed over plain http"
   const sums = createReleaseSums({ base: 'http://mirror.invalid/k3s', now: () => 0 })
   expect(await sums.read('v1.36.2+k3s1', 'amd64')).toMatchObject({ text: null, failure: plain })
@@ -70,14 +70,14 @@ it('believes no sums over plain http from another machine, also after a redirect
   expect(await read()).toMatchObject({ text: null, failure: 'it redirects to mirror.invalid without HTTPS' })
 })
 
-it('follows a redirect, as release sites have them', async () => {
+it('follows a redirect to the checksum list', async () => {
   held.answer = 302
   held.location = '/there'
   expect(await read()).toMatchObject({ text: 'sums', failure: null })
   expect(held.asked.at(-1)).toBe('/there')
 })
 
-it('reads through the proxy that it is told', async () => {
+it('fetches checksums through the configured proxy', async () => {
   const proxy = await startProxy()
   const proxies = { http: '', https: proxy.url, except: '' }
   const { key, cert } = await certificatePair()

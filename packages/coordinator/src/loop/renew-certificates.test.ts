@@ -44,8 +44,8 @@ const saidNow = async (): Promise<readonly string[]> =>
 const renewed = (): readonly (number | undefined)[] =>
   world.site.hosts.map(({ facts }) => facts.k3s?.certificates)
 
-describe("k3s's certificates", () => {
-  it('are renewed on all hosts while the window is open, once, in a run that says why', async () => {
+describe('automatic renewal of k3s certificates', () => {
+  it('renews once on all hosts during the upgrade window, and records why', async () => {
     await beginWith(0)
     await tellEnd(91)
     expect(await look()).toBe('admin-person')
@@ -65,13 +65,13 @@ describe("k3s's certificates", () => {
   it.each([
     ['the window is closed', 2],
     ['there is none', null],
-  ])('are left alone while %s', async (_when, hours) => {
+  ])("doesn't renew outside an upgrade window: %s", async (_when, hours) => {
     await beginWith(hours)
     await tellEnd(89)
     expect(await look()).toBe('admin-person')
   })
 
-  it('wait for a server that is away, and people are told so once', async () => {
+  it('waits for an offline server and reports that once', async () => {
     await beginWith(0)
     const [server, agent] = world.site.hosts
     await tellEnd(89, agent)

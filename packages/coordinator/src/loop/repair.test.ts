@@ -27,7 +27,7 @@ const withSpare = async (coordinator: TestCoordinator): Promise<Site> => {
   return { hosts: [...hosts, spare], nodes }
 }
 
-describe('a spec that says after how long a server is replaced', () => {
+describe('automatic repair of a dead server', () => {
   const world = useSite(withSpare)
   const servers = (): readonly ScriptedHost[] => {
     const { roles } = world.coordinator.context.world.clusters.get('home')?.settled ?? { roles: {} }
@@ -58,7 +58,7 @@ describe('a spec that says after how long a server is replaced', () => {
   const saidNow = async (): Promise<readonly string[]> =>
     (await readEvents(world.coordinator.context.db, 0, 1000)).map(({ said }) => render(said))
 
-  it('has it replaced then, but not before, nor a second one on the same day', async () => {
+  it('replaces a server once the configured time has passed, and at most one per day', async () => {
     await world.approve(await world.forecast(SPEC))
     await world.until('done')
     const [, second, third] = servers()
@@ -101,11 +101,11 @@ describe('a spec that says after how long a server is replaced', () => {
     return () => third.ledger.slice(had).map(({ kind }) => kind)
   }
 
-  it('has one that comes back cleaned, where nothing is lost with it', async () => {
+  it('uninstalls k3s from a replaced server that returns without volumes', async () => {
     expect((await backWith([]))()).toEqual(['k3s.uninstall'])
   })
 
-  it('leaves one that comes back with volumes as it is, until a person has read which they are', async () => {
+  it('leaves a replaced server that returns with volumes alone until the operator approves a plan that lists them', async () => {
     const told = await backWith(['shop/db', 'shop/files'])
     const { json } = await call(world.coordinator, 'GET /api/v1/clusters/home', { token: world.admin })
     expect(JSON.stringify(json['findings'])).toMatch(/finding\.spared.*shop\/db, shop\/files/)
@@ -118,7 +118,7 @@ describe('a spec that says after how long a server is replaced', () => {
     expect(world.coordinator.context.world.clusters.get('home')?.settled.lost).toBeUndefined()
   })
 
-  it('counts from the moment when the host was last heard of, not from when it was given up', async () => {
+  it("measures the outage from the host's last message, not from when its session closed", async () => {
     await world.approve(await world.forecast(SPEC))
     await world.until('done')
     const [, , third] = servers()
@@ -129,7 +129,7 @@ describe('a spec that says after how long a server is replaced', () => {
     expect(begun()).toBe('repair in the spec')
   })
 
-  it('tries again soon where something stood in the way that has passed', async () => {
+  it('retries soon after a temporary blocker has cleared', async () => {
     await world.approve(await world.forecast(SPEC))
     await world.until('done')
     const [, second, third] = servers()
@@ -151,7 +151,7 @@ describe('a spec that says after how long a server is replaced', () => {
     expect(begun()).toBe('repair in the spec')
   })
 
-  it('has it replaced while an upgrade waits for its window, and goes on waiting then', async () => {
+  it('replaces a server while an upgrade waits for its window, then keeps waiting', async () => {
     await world.approve(await world.forecast(SPEC))
     await world.until('done')
     const { clock, context } = world.coordinator
@@ -172,7 +172,7 @@ describe('a spec that says after how long a server is replaced', () => {
     expect(servers().filter(({ id }) => isPaced(context, id))).toEqual([])
   })
 
-  it("doesn't replace it where that would continue a run that was cancelled", async () => {
+  it("doesn't replace a server when that would continue a cancelled run", async () => {
     await world.approve(await world.forecast(SPEC))
     await world.until('done')
     const { json } = await world.approve(
@@ -186,7 +186,7 @@ describe('a spec that says after how long a server is replaced', () => {
     expect((await saidNow()).at(-1)).toContain('which was cancelled')
   })
 
-  it('has none replaced that comes and goes, until it has been away for an hour', async () => {
+  it("doesn't replace a flapping server until it has been offline for an hour", async () => {
     await world.approve(await world.forecast(SPEC))
     await world.until('done')
     const [, , third] = servers()

@@ -23,7 +23,7 @@ const withSpare = async (coordinator: TestCoordinator): Promise<Site> => {
 /** A spec with a firewall, so that the replacement also changes which addresses the other hosts allow. */
 const GUARDED = `${LARGE}firewall: { admins: [10.0.0.0/24] }\n`
 
-describe('a server that is gone for good', () => {
+describe('replacing a permanently lost server', () => {
   const world = useSite(withSpare)
   const hostNamed = (name: string): ScriptedHost => {
     const found = world.site.hosts.find((host) => host.name === name)
@@ -36,7 +36,7 @@ describe('a server that is gone for good', () => {
     for (let second = 0; second < seconds; second += 1) await step(world.coordinator, world.site)
   }
 
-  it('is replaced while it is away, and cleaned when it comes back', async () => {
+  it('replaces the server only while it is offline, and uninstalls k3s when it returns', async () => {
     await world.approve(await world.forecast(GUARDED))
     await world.until('done')
     expect(await replace('node-4')).toMatchObject({ status: 409 })
@@ -67,7 +67,7 @@ describe('a server that is gone for good', () => {
     expect(cluster()?.settled.lost).toBeUndefined()
   })
 
-  it('is replaced although the others have not told for a while that they vote: they are asked', async () => {
+  it('requests fresh etcd facts from the other servers when their last reports are too old', async () => {
     await world.approve(await world.forecast(LARGE))
     await world.until('done')
     await cutHost(world.coordinator, hostNamed('node-4'))

@@ -40,8 +40,8 @@ beforeEach(async () => {
   seen.at = world.coordinator.clock.now()
 })
 
-describe('three servers that go back to a snapshot', () => {
-  it('do so by the seed, and join the new incarnation one after the other', async () => {
+describe('restoring a snapshot on three etcd servers', () => {
+  it('restores on the first server, then rejoins the others one at a time', async () => {
     expect((await approve(await restoration({ snapshot: 'first' }))).status).toBe(201)
     await until('done')
     expect(told().filter((line) => !line.endsWith('k3s.config'))).toEqual([
@@ -58,7 +58,7 @@ describe('three servers that go back to a snapshot', () => {
     expect((await forecast(LARGE)).json['quiet']).toBe(true)
   })
 
-  it('take one in late that was away, under the same approval', async () => {
+  it('rejoins a server that was offline later, under the same approval', async () => {
     await away('node-4')
     const planned = await restoration({ snapshot: 'first' })
     expect(codes(planned)).toContain('finding.restore-late')
@@ -77,7 +77,7 @@ describe('three servers that go back to a snapshot', () => {
     expect(incarnations()).toEqual([2, 2, 2, 2])
   })
 
-  it('go on from another server where the first is away and that one has the snapshot', async () => {
+  it('restores on another server that has the snapshot when the first is offline', async () => {
     await away('node-1')
     const planned = await restoration({ snapshot: null })
     expect(codes(planned)).toEqual(expect.arrayContaining(['finding.restore-seed', 'finding.restore-late']))
@@ -98,7 +98,7 @@ describe('three servers that go back to a snapshot', () => {
     expect((await forecast(LARGE)).json).toMatchObject({ quiet: true, phases: [] })
   })
 
-  it('of which two are lost go on with the third, once a person has said that they are off', async () => {
+  it('restores on the last server once the operator confirms that the other two are off', async () => {
     await away('node-3', 'node-4')
     expect(codes(await restoration({ snapshot: 'first' }))).toContain('finding.restore-absent')
     const planned = await restoration({ snapshot: 'first', without: ['node-3', 'node-4'] })
@@ -112,7 +112,7 @@ describe('three servers that go back to a snapshot', () => {
     expect(incarnations()).toEqual([2, 2, 1, 1])
   })
 
-  it('are as they were where the snapshot is at fault, and go on so under another approval', async () => {
+  it('leaves the servers intact when the snapshot is damaged, and recovers with a new plan', async () => {
     hostNamed('node-1').script = (order) =>
       order.kind === 'k3s.restore' ? { code: 'snapshot.damaged', message: 'a bit is flipped' } : null
     await approve(await restoration({ snapshot: 'first' }))
@@ -134,7 +134,7 @@ describe('three servers that go back to a snapshot', () => {
       'resource.unknown',
     ],
     ['to a snapshot that nobody has', { snapshot: 'second' }, 404, 'snapshot.unknown'],
-  ])('do not go back %s', async (...[, body, status, code]) => {
+  ])('refuses to restore %s', async (...[, body, status, code]) => {
     expect(await restoration(body)).toMatchObject({ status, json: { code } })
   })
 })

@@ -43,8 +43,8 @@ const cancelledDeletion = async () => {
   return { id, file, before: world.ledger() }
 }
 
-describe('a run that was open in the backup', () => {
-  it('is named by restore, comes back paused without its orders, and continues only when resumed', async () => {
+describe('a run that was open in the restored database backup', () => {
+  it('is listed by restore, comes back paused without its orders, and continues only when resumed', async () => {
     const { id, file, before } = await cancelledDeletion()
     expect(await restoreBackup(world, file)).toContain(
       `${id} on home, approved by admin-person: comes back paused`,
@@ -69,7 +69,7 @@ describe('a run that was open in the backup', () => {
   })
 })
 
-describe('an older data folder that was copied back by hand', () => {
+describe('an older data directory that was copied back by hand', () => {
   const greet = async (facts: Partial<HelloFacts>, index = 0): Promise<void> => {
     const { keys } = world.site.hosts[index] ?? world.site.hosts[0]
     await world.coordinator.decide.resume({
@@ -93,7 +93,7 @@ describe('an older data folder that was copied back by hand', () => {
     expect([runState(world.coordinator), world.ledger()]).toEqual(['paused', before])
   })
 
-  it("isn't suspected after a plain restart, a reconnect, or a journal that was counted again", async () => {
+  it("isn't suspected after a plain restart, a reconnect or a recounted host journal", async () => {
     await create()
     await restartWith(world)
     await greet({ maxEpochSeen: 1, ...journal(world.site.hosts[0].ledger.length) })
@@ -114,8 +114,8 @@ describe('an older data folder that was copied back by hand', () => {
   })
 })
 
-describe('the hold', () => {
-  it('stops flagged tasks and shows in the findings, across a restart, until an admin confirms', async () => {
+describe('the hold after a database restore', () => {
+  it('stops flagged tasks and shows a finding, across restarts, until an admin confirms', async () => {
     await create()
     await restoreBackup(world, await copyDatabase(world))
     await restartWith(world)
@@ -142,7 +142,7 @@ describe('the hold', () => {
     expect((await report()).held).toBe(false)
   })
 
-  it('lists how the hosts differ, and refuses a confirmation of a report that is out of date', async () => {
+  it('lists how the hosts differ from the database, and refuses to confirm an outdated report', async () => {
     await create()
     const { context } = world.coordinator
     await commit(context, { hosts: [...context.world.hosts.values()] })
@@ -160,7 +160,7 @@ describe('the hold', () => {
     expect([(await confirm(early.digest)).status, (await report()).held]).toEqual([409, true])
   })
 
-  it("doesn't wipe a host that the backup lists as lost", async () => {
+  it('wipes a host that the backup lists as lost only after the confirmation', async () => {
     await create()
     const [{ context }, [server, worker]] = [world.coordinator, world.site.hosts]
     await cutHost(world.coordinator, worker)

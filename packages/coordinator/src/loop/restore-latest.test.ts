@@ -57,7 +57,7 @@ describe('restore --latest with three servers', () => {
     expect((await restore({ snapshot: 'stranded', without })).status).toBe(404)
   })
 
-  it('takes the restore point that the web page and the metrics show', async () => {
+  it('uses the same restore point that the web page and the metrics show', async () => {
     take('unconfirmed', hosts('node-1'), minutesLater(3))
     await pass(3)
     expect(findingsIn(await restore({}))).toContainEqual({
@@ -70,7 +70,7 @@ describe('restore --latest with three servers', () => {
     )
   })
 
-  it("takes another server's snapshot of the same time where the first server's is degraded", async () => {
+  it("uses another server's snapshot of the same name when the first server's is degraded", async () => {
     take('newer', hosts('node-1', 'node-3'), minutesLater(3))
     for (const host of hosts('node-1')) {
       const { stamp = (one) => one } = host
@@ -84,7 +84,7 @@ describe('restore --latest with three servers', () => {
     ).toMatch(/snapshot newer is .*node-3 has the snapshot/s)
   })
 
-  it("has the backup as its restore point when all servers are lost, whichever server's it is", async () => {
+  it('uses the backup as the restore point when all servers are lost, whichever server uploaded it', async () => {
     const at = minutesLater(3)
     take('newer', hosts('node-1', 'node-3'), at)
     for (const host of hosts('node-1')) {
@@ -97,7 +97,7 @@ describe('restore --latest with three servers', () => {
     expect(await live()).toMatchObject({ restorePoint: at, backupAt: at })
   })
 
-  it('needs no second report once a restore has left one server', async () => {
+  it('accepts a snapshot reported by one server once a restore has left only that server', async () => {
     await lose('node-3', 'node-4')
     await world.approve(await restore({ without: ['node-3', 'node-4'] }))
     await world.until('done')
@@ -108,7 +108,7 @@ describe('restore --latest with three servers', () => {
   })
 })
 
-it('a restore deletes the Nodes of former members, removed ones too, and no Node that Drover never knew', async () => {
+it('a restore deletes the Nodes of former and removed members, but no Node that Drover never knew', async () => {
   const { coordinator, site } = world
   for (const [index, name] of ['left', 'removed'].entries())
     await enrolHost(coordinator, makeScriptedHost({ name, ip: `10.0.0.2${String(index)}` }))

@@ -45,8 +45,8 @@ const given = async (host: ScriptedHost, kind: string, name: string): Promise<st
   return opened.ok ? (fromUtf8(opened.secret) ?? '') : 'unreadable'
 }
 
-describe('a new server token', () => {
-  it('goes to the datastore first, after a snapshot, and only to servers', async () => {
+describe('server token rotation', () => {
+  it('takes a snapshot, then rotates the token in the datastore and restarts only the servers', async () => {
     const [server] = world.site.hosts
     const first = await given(server, 'k3s.config', 'server-token')
     const forecast = await rotate('server-token')
@@ -60,7 +60,7 @@ describe('a new server token', () => {
     expect((await post('clusters/home/forecast', { spec: SMALL })).json['quiet']).toBe(true)
   })
 
-  it('is given up again for the snapshot from before, and the next one is another', async () => {
+  it('restoring an earlier snapshot brings back the old token, and the next rotation uses a fresh one', async () => {
     const [server] = world.site.hosts
     const first = await given(server, 'k3s.config', 'server-token')
     await approve(await rotate('server-token'))
@@ -77,7 +77,7 @@ describe('a new server token', () => {
     expect([first, second]).not.toContain(await given(server, 'k3s.rotate', 'server-token'))
   })
 
-  it('is refused while a Drover agent is too old for it', async () => {
+  it('is refused while a Drover agent is too old to rotate', async () => {
     const [server] = world.site.hosts
     const { takes: _, ...facts } = server.keys.facts
     await world.coordinator.decide.resume({ ...greetingOf(server.keys, { facts }), claimed: null })
@@ -87,7 +87,7 @@ describe('a new server token', () => {
   })
 })
 
-it('a new agent token goes to every host, and comes by a restart', async () => {
+it('agent token rotation sends the new token to every host and restarts k3s there', async () => {
   const [server, worker] = world.site.hosts
   const first = await given(worker, 'k3s.config', 'agent-token')
   await approve(await rotate('agent-token'))
@@ -101,8 +101,8 @@ it('a new agent token goes to every host, and comes by a restart', async () => {
   expect(await given(server, 'k3s.config', 'agent-token')).toBe(second)
 })
 
-describe('new certificates', () => {
-  it('come by a restart of each host under an approval, after a snapshot, and then all is as the spec says', async () => {
+describe('certificate rotation', () => {
+  it('takes a snapshot, restarts every host, and leaves the cluster matching its spec', async () => {
     const forecast = await rotate('certificates')
     expect(forecast).toMatchObject({ status: 201, json: { quiet: false, findings: [] } })
     expect((await approve(forecast)).status).toBe(201)
@@ -117,7 +117,7 @@ describe('new certificates', () => {
     expect(world.site.hosts.map(({ facts }) => facts.k3s?.certificates)).toEqual([2, 2])
   })
 
-  it('are refused while the server is silent, and for what nobody can rotate', async () => {
+  it('is refused while the server is unreachable, as is an unknown kind of rotation', async () => {
     await cutHost(world.coordinator, world.site.hosts[0])
     const forecast = await rotate('certificates')
     expect(forecast.json['findings']).toMatchObject([

@@ -49,8 +49,8 @@ beforeEach(async () => {
 })
 afterEach(() => world.coordinator.remove())
 
-describe('a snapshot', () => {
-  it('is taken by the server without a run or an approval, once', async () => {
+describe('snapshot requests', () => {
+  it('takes a snapshot once, without a run or an approval', async () => {
     const asked = await post('clusters/home/snapshots')
     for (let second = 0; second < 3; second += 1) await step(world.coordinator, world.site)
     expect((await get(`requests/${String(asked.json['id'])}`)).json).toMatchObject({
@@ -61,7 +61,7 @@ describe('a snapshot', () => {
     expect(await names()).toEqual([`manual-${String(asked.json['id']).slice(4)}`])
   })
 
-  it('is refused with what the server said', async () => {
+  it("refuses a snapshot request with the server's error", async () => {
     world.site.hosts[0].script = () => ({ code: 'step.space', message: '3 MB are free' })
     const asked = await post('clusters/home/snapshots')
     for (let second = 0; second < 5; second += 1) await step(world.coordinator, world.site)
@@ -72,7 +72,7 @@ describe('a snapshot', () => {
     expect(world.site.hosts[0].ledger.filter(({ kind }) => kind === 'snapshot.take')).toHaveLength(1)
   })
 
-  it('is deleted only under an approval', async () => {
+  it('deletes a snapshot only after approval', async () => {
     const name = await take()
     const forecast = await post(`clusters/home/snapshots/${name}/deletion`)
     expect(forecast).toMatchObject({ status: 201, json: { quiet: false } })
@@ -83,7 +83,7 @@ describe('a snapshot', () => {
     expect(await names()).toEqual([])
   })
 
-  it('of an unknown name or cluster is not found', async () => {
+  it('returns 404 for an unknown snapshot or cluster', async () => {
     expect(await post('clusters/home/snapshots/nothing/deletion')).toMatchObject({
       status: 404,
       json: { code: 'snapshot.unknown' },
@@ -96,8 +96,8 @@ describe('a snapshot', () => {
   })
 })
 
-describe('a restore', () => {
-  it('puts the snapshot back as the next incarnation, restarts no agent, and tells how much came back', async () => {
+describe('snapshot restore', () => {
+  it('restores as the next incarnation, restarts no agent node and reports the object counts', async () => {
     const name = await take()
     const forecast = await post('clusters/home/restoration', { snapshot: null })
     expect(forecast).toMatchObject({ status: 201 })
@@ -115,7 +115,7 @@ describe('a restore', () => {
     expect((await post('clusters/home/forecast', { spec: SMALL })).json['quiet']).toBe(true)
   })
 
-  it('is no more than a forecast until it is approved, however often it is asked for', async () => {
+  it('restores nothing until approved, and stores repeated requests only once', async () => {
     await take()
     for (let times = 0; times < 3; times += 1) await post('clusters/home/restoration', { snapshot: null })
     for (let second = 0; second < 3; second += 1) await step(world.coordinator, world.site)
@@ -124,7 +124,7 @@ describe('a restore', () => {
     expect((await get('clusters/home')).json).toMatchObject({ incarnation: 1 })
   })
 
-  it('that fails asks, and a spec that is applied instead takes its place', async () => {
+  it('a failed restore needs attention, and applying the spec supersedes it', async () => {
     await take()
     world.site.hosts[0].script = (order) =>
       order.kind === 'k3s.restore' ? { code: 'snapshot.damaged', message: 'a bit is flipped' } : null
@@ -147,11 +147,11 @@ describe('a restore', () => {
   it.each<[string, string, number, string]>([
     ['an unknown snapshot', 'nothing', 404, 'snapshot.unknown'],
     ['a bad name', '../x', 400, 'request.invalid'],
-  ])('of %s is refused', async (...[, snapshot, status, code]) => {
+  ])('refuses to restore %s', async (...[, snapshot, status, code]) => {
     expect(await post('clusters/home/restoration', { snapshot })).toMatchObject({ status, json: { code } })
   })
 
-  it('finds no good snapshot where none was taken', async () => {
+  it('returns snapshot.unknown when no snapshot was ever taken', async () => {
     expect(await post('clusters/home/restoration', { snapshot: null })).toMatchObject({
       status: 404,
       json: { code: 'snapshot.unknown' },

@@ -82,9 +82,9 @@ const create = async (): Promise<void> => {
 }
 const configs = (): number => world.ledger().filter((line) => line.endsWith('k3s.config')).length
 
-describe('with a backup from before a rotation', () => {
+describe('with a database backup from before a token rotation', () => {
   it.each(['server-token', 'agent-token'])(
-    'of the %s, plans are refused until the tokens are read, and then keep them',
+    'refuses plans until the rotated %s is read from a server, then keeps using it',
     async (what) => {
       await create()
       const tokens = await forget(async () => {
@@ -115,7 +115,7 @@ describe('with a backup from before a rotation', () => {
     expect((await world.approve(plan)).json).toMatchObject({ code: 'forecast.stale' })
   })
 
-  it('a released Drover agent gets no order to read them, the plan says to update it, and the cluster can still be deleted', async () => {
+  it("an old Drover agent isn't asked for its tokens, the plan says to update it, and the cluster can still be deleted", async () => {
     await create()
     await forget(() => carryOut(rotation('server-token')))
     await greetAs(RELEASED)
@@ -126,8 +126,8 @@ describe('with a backup from before a rotation', () => {
   })
 })
 
-describe('with a backup from before the cluster', () => {
-  it('adopt advises apply, which needs an updated Drover agent, invents no token and waits for the real ones', async () => {
+describe('with a database backup from before the cluster was created', () => {
+  it('adopt suggests apply, which needs a current Drover agent and waits for the real tokens instead of generating any', async () => {
     const tokens = await forget(async () => {
       await create()
       await carryOut(rotation('agent-token'))
@@ -154,7 +154,7 @@ describe('with a backup from before the cluster', () => {
   })
 })
 
-it('with a backup from before a snapshot restore, a rotation is refused, because the hosts would refuse its orders', async () => {
+it('refuses a rotation with a database backup from before a snapshot restore, because the hosts would reject its orders', async () => {
   await create()
   const [server] = world.site.hosts
   await forget(async () => {
@@ -166,10 +166,10 @@ it('with a backup from before a snapshot restore, a rotation is refused, because
   expect((await world.approve(plan)).json).toMatchObject({ code: 'forecast.fatal' })
 })
 
-describe('with a different token of the same revision', () => {
+describe('when the server has a different token with the same revision', () => {
   const TOKENS = { server: 'the-real-server-token', agent: 'the-real-agent-token' }
 
-  it("the server's newest snapshot gives it away after a restore, and the old token is kept", async () => {
+  it("detects the mismatch from the server's newest snapshot, and keeps the old token too", async () => {
     await create()
     const [server] = world.site.hosts
     const old = await forget(async () => {
@@ -184,7 +184,7 @@ describe('with a different token of the same revision', () => {
     expect(fromUtf8(await readSecret(db, 'cluster/home/server-token-1', keys.kek))).toBe(old.server)
   })
 
-  it("the Drover agent's refusal makes the coordinator read the tokens, and a retry uses them", async () => {
+  it('reads the tokens after the Drover agent refuses an order, and a retry uses them', async () => {
     await create()
     const [server] = world.site.hosts
     server.script = ({ kind }) => (kind === 'k3s.config' ? { code: 'k3s.token' } : null)

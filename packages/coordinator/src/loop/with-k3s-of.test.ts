@@ -35,7 +35,7 @@ beforeEach(async () => {
   await writeArtifact(world.coordinator.context.db, { ...about, sha256: 'b'.repeat(64) } as Artifact)
 })
 
-it('a cluster goes back to a snapshot with the k3s that took it, all hosts and the spec', async () => {
+it("restoring with withK3s rolls all hosts and the spec back to the snapshot's k3s version", async () => {
   copied('before', OLD)
   const planned = await restore('before', true)
   expect(planned).toMatchObject({ status: 201 })
@@ -54,7 +54,7 @@ it('a cluster goes back to a snapshot with the k3s that took it, all hosts and t
   expect(world.site.hosts.map(({ facts }) => facts.binary?.version)).toEqual([OLD, OLD])
 })
 
-it('otherwise it keeps its k3s; a snapshot that names none leads back to none', async () => {
+it('keeps the current k3s without withK3s, and refuses withK3s for a snapshot with no version', async () => {
   copied('before', OLD)
   copied('unknown', '')
   expect((await restore('before', false)).text).not.toContain('binary.install')

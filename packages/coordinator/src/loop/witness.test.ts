@@ -72,8 +72,8 @@ const canary = async (): Promise<ScriptedHost> => {
 const goBack = (host: ScriptedHost): void =>
   void (host.facts = { ...host.facts, firewall: { ...host.facts.firewall, staged: null } })
 
-describe('witnesses', () => {
-  it('are other members: each rule set is kept only after they came through, one host first, k3s last', async () => {
+describe('firewall trial probes', () => {
+  it("commits each host's rules only after other members reach it, with one canary host first and k3s started last", async () => {
     await begin()
     const first = await canary()
     expect(first).not.toBe(world.site.hosts[0])
@@ -102,7 +102,7 @@ describe('witnesses', () => {
       })
   })
 
-  it('tell how long a connection takes, which is kept with the inventory', async () => {
+  it('stores the measured connect times in the inventory', async () => {
     await begin()
     await until(isDone)
     const [server, worker] = world.site.hosts
@@ -117,7 +117,7 @@ describe('witnesses', () => {
     })
   })
 
-  it('that vanish are replaced by others', async () => {
+  it("replaces probers that don't respond", async () => {
     const more = [14, 15, 16].map((at) =>
       makeScriptedHost({
         name: `node-${String(at)}`,
@@ -142,7 +142,7 @@ describe('witnesses', () => {
     expect([silent.size, kept()]).toEqual([3, true])
   })
 
-  it('that contradict each other are a question for a person, who may have it tried again', async () => {
+  it('needs attention when probers disagree, and can be retried', async () => {
     const run = await begin()
     const first = await canary()
     const liar = all().find((host) => host !== first && host !== world.site.hosts[0])
@@ -162,7 +162,7 @@ describe('witnesses', () => {
     await until(isDone)
   })
 
-  it('are heard only for what they were asked, and only while those rules are on trial', async () => {
+  it('accepts a probe result only from the requested prober while those rules are on trial', async () => {
     for (const host of all()) host.witness = () => null
     await begin()
     const worker = await canary()
@@ -191,7 +191,7 @@ describe('witnesses', () => {
     expect(context.world.trials.get(worker.id)?.witnessed ?? false).toBe(false)
   })
 
-  it('are asked anew after the coordinator was ended between stage and commit', async () => {
+  it('probes again after a coordinator restart between staging and committing the rules', async () => {
     for (const host of all()) host.witness = () => null
     await begin()
     const first = await canary()
@@ -210,7 +210,7 @@ describe('witnesses', () => {
   })
 })
 
-describe('the drover command', () => {
+describe('the CLI as a prober', () => {
   const ALONE = `${SMALL}firewall: { admins: [127.0.0.0/8] }\n`
   const shown = (run: string): Promise<TestAnswer> =>
     call(world.coordinator, `GET /api/v1/runs/${run}`, { token: world.admin })
@@ -221,7 +221,7 @@ describe('the drover command', () => {
     readonly ports: readonly number[]
   }[]
 
-  it('bears witness for a host that is alone: without its word the rules go back', async () => {
+  it("commits a single host's rules only after the CLI reports that it can reach the host", async () => {
     const [server] = world.site.hosts
     const run = await begin(ALONE.replace(/agents:.*\n/, ''))
     await until(() => isStaged(server))
@@ -251,8 +251,8 @@ describe('the drover command', () => {
   })
 })
 
-describe('a firewall', () => {
-  it('is taken off after k3s, and stays away from hosts whose spec has none', async () => {
+describe('firewall lifecycle', () => {
+  it('removes the firewall after k3s when the cluster is deleted', async () => {
     await begin()
     await until(isDone)
     const { json } = await post('clusters/home/deletion', { confirm: 'home' })
@@ -262,7 +262,7 @@ describe('a firewall', () => {
       expect(host.ledger.slice(-2).map(({ kind }) => kind)).toEqual(['k3s.uninstall', 'firewall.remove'])
   })
 
-  it('of another maker is refused before anything is sent', async () => {
+  it('refuses the plan when another firewall such as ufw is active', async () => {
     const [server] = world.site.hosts
     server.facts = {
       ...server.facts,
@@ -277,7 +277,7 @@ describe('a firewall', () => {
     })
   })
 
-  it('is not touched by a spec without one', async () => {
+  it('sends no firewall order when the spec has no firewall', async () => {
     await begin(SMALL)
     await driveUntil(world.coordinator, world.site, { until: () => ledger(/k3s\.start/).length >= 2 })
     expect(ledger(/firewall/)).toEqual([])

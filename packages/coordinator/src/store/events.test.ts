@@ -6,7 +6,7 @@ import { appendEvent, lastEvent, readEvents } from './events.ts'
 const world = useStore()
 
 describe('events', () => {
-  it('number events without gaps and read them after a number', async () => {
+  it('numbers events without gaps and reads those after a sequence number', async () => {
     const { db } = world.opened
     for (const host of ['a', 'b', 'c'])
       await appendEvent(db, { at: 1, host, said: say('host.online', { host }) })

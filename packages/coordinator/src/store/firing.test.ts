@@ -6,8 +6,8 @@ const ABOUT = { id: 'h-a/sched-snapshot-20261121t1100z/1', cluster: 'home', atte
 const END = { at: 7, elapsedMs: 1 }
 const ended = (state: OrderRow['state']): unknown => firingOf({ ...ABOUT, endedAt: 9, state })
 
-describe('firingOf', () => {
-  it('keeps of a snapshot when it was taken, and not what it is', () => {
+describe('scheduledJobOf', () => {
+  it("keeps only the time of a successful job's snapshot", () => {
     const done = { ...END, kind: 'done', recovered: false } as const
     const snapshot = { at: 8, name: 'snapshot-20261121t1100z', sizeBytes: 3 }
     expect(ended({ ...done, result: snapshot })).toEqual({
@@ -19,7 +19,7 @@ describe('firingOf', () => {
     expect(ended({ ...done, result: {} })).toMatchObject({ endedAt: 9 })
   })
 
-  it('keeps why there is none, and nothing of what goes on', () => {
+  it("keeps a failed job's error message, and returns null for an unfinished job", () => {
     const failed = { ...END, kind: 'failed', code: 'step.space', evidence: 'df', undone: 'undone' } as const
     expect(ended({ ...failed, message: 'the disk is full' })).toEqual({
       ...ABOUT,

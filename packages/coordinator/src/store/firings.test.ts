@@ -30,7 +30,7 @@ const row = (host = ONE, index = 0, what = 'sched'): OrderRow => {
   }
 }
 
-it('keeps the newest ends of each host, and no other order is touched', async () => {
+it("retains each host's newest scheduled jobs and leaves other orders alone", async () => {
   const coordinator = await startTestCoordinator()
   try {
     const { db } = coordinator.context

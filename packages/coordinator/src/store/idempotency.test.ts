@@ -4,8 +4,8 @@ import { readReplay, writeReplay } from './idempotency.ts'
 
 const world = useStore()
 
-describe('replays', () => {
-  it('give the first answer again for a day, to the same principal', async () => {
+describe('idempotent responses', () => {
+  it('returns the first response for a key for one day, only to the same principal', async () => {
     const { db } = world.opened
     const row = { key: 'k', principal: 'me', digest: 'd', status: 201, body: '{}', at: 1 }
     await writeReplay(db, row)

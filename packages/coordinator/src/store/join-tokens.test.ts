@@ -30,7 +30,7 @@ const TOKEN: JoinTokenRow = {
 }
 
 describe('join tokens', () => {
-  it('come back as they were stored', async () => {
+  it('reads a join token back as it was stored', async () => {
     await insertJoinToken(world.opened.db, TOKEN)
     await world.reopen()
     expect(await readJoinToken(world.opened.db, TOKEN.id)).toEqual(TOKEN)
@@ -38,7 +38,7 @@ describe('join tokens', () => {
     expect(await readJoinToken(world.opened.db, 'bbbbbbbbbb')).toBeNull()
   })
 
-  it('are spent one use at a time, not after their end, not when revoked', async () => {
+  it('spends one use at a time, and refuses a used-up, expired or revoked token', async () => {
     const { db } = world.opened
     await insertJoinToken(db, TOKEN)
     const spend = (host: string, now = 10): Promise<void> =>

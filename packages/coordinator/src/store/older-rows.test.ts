@@ -27,7 +27,7 @@ const forget = async (db: Db, name: string): Promise<void> => {
 it.each([
   ['snapshots', []],
   ['firewall', NO_FIREWALL],
-])('facts that an older version has stored lack nothing that came later: %s', async (name, without) => {
+])('fills in the default for the %s fact in rows stored by an older version', async (name, without) => {
   const {
     hosts: [host],
   } = await enrolSite(world.coordinator)

@@ -23,7 +23,7 @@ const ORDER = {
 } as OrderRow
 
 describe('orders', () => {
-  it('come back byte by byte; what an action needs has one open order at most', async () => {
+  it('reads an order back byte for byte, and allows only one open order per action', async () => {
     const { db } = world.opened
     await writeOrder(db, ORDER)
     await expect(writeOrder(db, { ...ORDER, id: 'ord-b' })).rejects.toThrow('UNIQUE constraint failed')

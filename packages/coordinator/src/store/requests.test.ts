@@ -6,7 +6,7 @@ import { forgetAnswers, readOpenRequests, readRequest, writeRequest } from './re
 const world = useStore()
 
 describe('requests', () => {
-  it('are open until they end, and forget their answer', async () => {
+  it('lists a request as open until it ends, and clears its answer once it is old', async () => {
     const { db } = world.opened
     const row = {
       id: RequestIdSchema.parse(`req-${'a'.repeat(16)}`),

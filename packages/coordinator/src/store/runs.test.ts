@@ -40,8 +40,8 @@ const RUN: RunRow = {
   planned: 3,
 }
 
-describe('forecasts and runs', () => {
-  it('are approved once', async () => {
+describe('plans and runs', () => {
+  it('approves a plan only once, after which it is no longer pending', async () => {
     const { db } = world.opened
     await writeCluster(db, CLUSTER)
     await insertForecast(db, { ...FORECAST, id: 'fc-0', created_at: 0 })
@@ -63,7 +63,7 @@ describe('forecasts and runs', () => {
     expect([...(await readPendingForecasts(db, 'home'))]).toEqual([])
   })
 
-  it('of many hosts are packed in the file and come back byte for byte', async () => {
+  it('compresses a large plan and reads it back byte for byte', async () => {
     const { db } = world.opened
     const bytes = Buffer.from(
       JSON.stringify(Array.from({ length: 10_000 }, (_, at) => ({ host: at, does: 'the same' }))),
@@ -74,7 +74,7 @@ describe('forecasts and runs', () => {
     expect(stored.bytes.length).toBeLessThan(bytes.length / 4)
   })
 
-  it('come back as they were stored; a cluster has one open run at most', async () => {
+  it('reads runs back as stored, and allows only one open run per cluster', async () => {
     const { db } = world.opened
     await insertForecast(db, FORECAST)
     await writeRun(db, RUN)
@@ -92,7 +92,7 @@ describe('forecasts and runs', () => {
     ).rejects.toThrow('FOREIGN KEY')
   })
 
-  it('are read page by page, also where several began at once, and of one cluster alone', async () => {
+  it('pages through runs with equal start times, and filters by cluster', async () => {
     const { db } = world.opened
     await insertForecast(db, FORECAST)
     for (const [id, cluster, startedAt] of [
@@ -116,7 +116,7 @@ describe('forecasts and runs', () => {
     expect((await readRuns(db, { cluster: 'away' })).map(({ id }) => id)).toEqual(['run-b'])
   })
 
-  it('of each cluster the open one is read, else the last, however many others came since', async () => {
+  it("reads each cluster's open or last run, however many runs other clusters have had since", async () => {
     const { db } = world.opened
     await insertForecast(db, FORECAST)
     await writeRun(db, { ...RUN, id: 'run-old', state: { kind: 'done' }, endedAt: 1 })

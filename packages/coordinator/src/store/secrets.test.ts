@@ -9,7 +9,7 @@ const world = useStore()
 const read = (path: string): string => readFileSync(path, 'latin1')
 
 describe('secrets', () => {
-  it('are boxed under the key, bound to their id, and never replaced', async () => {
+  it('encrypts a secret bound to its id, and never overwrites it', async () => {
     const { db } = world.opened
     const kek = new Uint8Array(32).fill(7)
     const value = new TextEncoder().encode('a very secret thing')

@@ -4,8 +4,8 @@ import { raiseEpoch, readFence, writeFence } from './settings.ts'
 
 const world = useStore()
 
-describe('numbers that only rise', () => {
-  it('do so over a new start', async () => {
+describe('epoch and fences', () => {
+  it('keep increasing after the database is reopened', async () => {
     expect([await raiseEpoch(world.opened.db), await raiseEpoch(world.opened.db)]).toEqual([1, 2])
     const fence = async (resource: string): Promise<number> => {
       const value = (await readFence(world.opened.db, resource)) + 1

@@ -9,8 +9,8 @@ import { transact } from './transact.ts'
 const world = useStore()
 const read = (path: string): string => readFileSync(path, 'latin1')
 
-describe('a transaction', () => {
-  it('commits all or nothing', async () => {
+describe('transact', () => {
+  it('rolls back all writes when the work throws', async () => {
     const { db } = world.opened
     await expect(
       transact(db, async (trx) => {
@@ -21,7 +21,7 @@ describe('a transaction', () => {
     expect(await readSetting(db, 'a')).toBeNull()
   })
 
-  it('refuses a query beside it, which would wait for ever', async () => {
+  it('rejects a query that bypasses its transaction and would deadlock', async () => {
     const { db } = world.opened
     const beside = transact(db, async (trx) => {
       await writeSetting(trx, { key: 'a', value: 1 })
@@ -33,7 +33,7 @@ describe('a transaction', () => {
     await writeSetting(db, { key: 'a', value: 2 })
   })
 
-  it('is the only thing that begins one', () => {
+  it('is the only code that begins a transaction', () => {
     const files = readdirSync(join(import.meta.dirname, '..'), { recursive: true, encoding: 'utf8' }).filter(
       (name) => name.endsWith('.ts') && !name.endsWith('.test.ts'),
     )
@@ -43,7 +43,7 @@ describe('a transaction', () => {
     expect(readers).toEqual(['store/transact.ts'])
   })
 
-  it('tells before and after each commit, and nothing for what only reads', async () => {
+  it('calls onCommit before and after each commit, but not for reads', async () => {
     const seen: string[] = []
     await world.opened.close()
     world.opened = await openSqlite(world.file, { now: 2, onCommit: (when) => seen.push(when) })

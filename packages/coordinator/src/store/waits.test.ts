@@ -6,7 +6,7 @@ import { readWaits, writeWaits } from './waits.ts'
 const world = useStore()
 
 describe('waits', () => {
-  it('keep since when each wait lasts', async () => {
+  it("replaces a cluster's waits and keeps their start times", async () => {
     const { db } = world.opened
     const keep = (...waits: readonly (readonly [string, number])[]): Promise<void> =>
       transact(db, (trx) => writeWaits(trx, { cluster: 'home', since: new Map(waits) }))

@@ -32,7 +32,7 @@ describe('a task that runs per cluster', () => {
     return { state, run: () => runTask(context, task) }
   }
 
-  it('goes on to the other clusters when one fails, and backs off for that one alone', async () => {
+  it('continues with the other clusters when one fails, and backs off only for that one', async () => {
     const { state, run } = await twoClusters()
     await run()
     await run()
@@ -83,7 +83,7 @@ describe('a task that runs per cluster', () => {
   })
 })
 
-describe('the schedule', () => {
+describe('task scheduling', () => {
   const start = (...tasks: Task[]) => {
     vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
     return startTasks(world.coordinator.context, tasks)

@@ -38,8 +38,8 @@ const worldOf = (told: Readonly<Record<HostId, ToldFacts>>, offline: readonly Ho
   return world
 }
 
-describe("the cluster's CA", () => {
-  it('is what all servers that vote tell', () => {
+describe('clusterCaOf', () => {
+  it('returns the CA that all voting servers report', () => {
     expect(clusterCa(worldOf({ [ONE]: telling(CA), [TWO]: telling(CA) }), settled)).toEqual({
       hash: CA,
       other: null,
@@ -47,7 +47,7 @@ describe("the cluster's CA", () => {
     })
   })
 
-  it('is not known while two of them differ, and the later one is named', () => {
+  it('returns no CA when two servers disagree, and names the second', () => {
     expect(clusterCa(worldOf({ [ONE]: telling(CA), [TWO]: telling(OTHER) }), settled)).toEqual({
       hash: null,
       other: TWO,
@@ -64,17 +64,17 @@ describe("the cluster's CA", () => {
       { k3s: { ...K3S, state: 'starting', datastore: 'sqlite' } as ToldFacts['k3s'] },
     ],
     ['lives in an earlier incarnation', { k3s: { ...K3S, incarnation: 0 } as ToldFacts['k3s'] }],
-  ])('is not told by a server that %s', (_what, more) => {
+  ])('ignores the CA reported by a server that %s', (_what, more) => {
     expect(clusterCa(worldOf({ [ONE]: telling(CA), [TWO]: telling(OTHER, more) }), settled).hash).toBe(CA)
     expect(clusterCa(worldOf({ [TWO]: telling(OTHER, more) }), settled).hash).toBeNull()
   })
 
-  it('is told by the first server as soon as it votes: the next one joins before its unit is up', () => {
+  it("accepts the first server's CA as soon as it is a voter, before its unit is active", () => {
     const k3s = { ...K3S, state: 'starting' } as ToldFacts['k3s']
     expect(clusterCa(worldOf({ [ONE]: telling(CA, { k3s }) }), settled).hash).toBe(CA)
   })
 
-  it('is awaited of a server that is up and has not written it down yet, while no other tells it', () => {
+  it("awaits a running server that hasn't reported its CA yet, unless another has", () => {
     const awaited = (told: Readonly<Record<HostId, ToldFacts>>) => clusterCa(worldOf(told), settled).awaited
     expect(awaited({ [ONE]: telling(null) })).toBe(ONE)
     expect(awaited({ [ONE]: telling(null), [TWO]: telling(CA) })).toBeNull()
@@ -82,7 +82,7 @@ describe("the cluster's CA", () => {
     expect(awaited({ [ONE]: telling(null, { k3s: null }) })).toBeNull()
   })
 
-  it('is awaited while the servers that could tell it are not to be believed: the API may answer all the same', () => {
+  it('awaits the CA while the servers that could report it are unhealthy or offline', () => {
     const unwell = { etcd: { ...ETCD, healthy: false } as ToldFacts['etcd'] }
     const starting = { k3s: { ...K3S, state: 'starting', datastore: 'sqlite' } as ToldFacts['k3s'] }
     expect(clusterCa(worldOf({ [ONE]: telling(CA, unwell) }), settled).awaited).toBe(ONE)
@@ -94,19 +94,19 @@ describe("the cluster's CA", () => {
     expect(clusterCa(worldOf({ [ONE]: telling(CA, unwell), ...old }), settled).awaited).toBeNull()
   })
 
-  it('is not told by a worker, whatever it says of itself, nor by a server that is away', () => {
+  it('ignores the CA reported by an agent node or an offline server', () => {
     expect(clusterCa(worldOf({ [ONE]: telling(CA), [WORKER]: telling(OTHER) }), settled).hash).toBe(CA)
     expect(clusterCa(worldOf({ [WORKER]: telling(OTHER) }), settled).hash).toBeNull()
     expect(clusterCa(worldOf({ [ONE]: telling(CA) }, [ONE]), settled).hash).toBeNull()
   })
 })
 
-describe('a host', () => {
+describe("a host's CA pin", () => {
   const known = { hash: CA }
   const unknown = { hash: null }
   const host = (trust: ToldFacts['trust']): HostRow => rowOf(WORKER, { ...BARE_TOLD, trust })
 
-  it('is pinned where its tokens name that CA; nothing is said while it or the CA is not known', () => {
+  it("is true when the host's tokens name the cluster's CA, and omitted when either is unknown", () => {
     expect(pinnedTo(known, host({ ca: null, pinned: CA }))).toEqual({ pinned: true })
     expect(pinnedTo(known, host({ ca: null, pinned: OTHER }))).toEqual({ pinned: false })
     expect(pinnedTo(known, host({ ca: null, pinned: null }))).toEqual({ pinned: false })
@@ -114,7 +114,7 @@ describe('a host', () => {
     expect(pinnedTo(unknown, host({ ca: null, pinned: CA }))).toEqual({})
   })
 
-  it('is told the CA, also before it has tokens, and keeps what it has while none is known', () => {
+  it("gets the cluster's CA, or keeps the host's current one while the cluster's is unknown", () => {
     expect(caFor(known, host({ ca: null, pinned: null }))).toBe(CA)
     expect(caFor(unknown, host({ ca: null, pinned: OTHER }))).toBe(OTHER)
     expect(caFor(known, host(null))).toBe(CA)

@@ -43,12 +43,12 @@ beforeEach(async () => {
 })
 afterEach(() => world.coordinator.remove())
 
-describe('a forecast without steps', () => {
-  it('is quiet where the spec is the one that was approved, whatever its wording', async () => {
+describe('a plan without steps', () => {
+  it('is a no-op when the spec equals the approved one, ignoring comments', async () => {
     expect((await forecast(`# a comment\n${SMALL}`)).json).toMatchObject({ quiet: true })
   })
 
-  it('waits for nobody to approve it where it is quiet', async () => {
+  it("isn't pending approval when it is a no-op", async () => {
     const pending = async (): Promise<unknown> =>
       (await call(world.coordinator, 'GET /api/v1/clusters/home', { token: world.admin })).json['pending']
     const other = await forecast(OTHER)
@@ -58,7 +58,7 @@ describe('a forecast without steps', () => {
     expect(await pending()).toBeNull()
   })
 
-  it('is not while a deletion waits, and its approval keeps the cluster', async () => {
+  it("isn't a no-op while a deletion is pending, and approving it keeps the cluster", async () => {
     for (const host of world.site.hosts) await cutHost(world.coordinator, host)
     await approve(
       await call(world.coordinator, 'POST /api/v1/clusters/home/deletion', {
@@ -80,7 +80,7 @@ describe('a forecast without steps', () => {
     expect((await forecast(SMALL)).json).toMatchObject({ quiet: true })
   })
 
-  it('is not where it deletes a cluster that has nothing left to take off', async () => {
+  it("isn't a no-op when it deletes a cluster with nothing left to uninstall", async () => {
     for (const host of world.site.hosts) await cutHost(world.coordinator, host)
     const body = { confirm: 'home', without: world.site.hosts.map(({ name }) => name) }
     const asked = await call(world.coordinator, 'POST /api/v1/clusters/home/deletion', {
@@ -93,7 +93,7 @@ describe('a forecast without steps', () => {
     expect(world.coordinator.context.world.clusters.has('home')).toBe(false)
   })
 
-  it('is not where another spec was approved meanwhile, and its approval goes back', async () => {
+  it("isn't a no-op when another spec was approved meanwhile, and approving it reverts that spec", async () => {
     for (const host of world.site.hosts) await cutHost(world.coordinator, host)
     await approve(await forecast(OTHER))
     await world.coordinator.plan()

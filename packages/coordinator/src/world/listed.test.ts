@@ -33,15 +33,15 @@ const worldOf = (told: readonly (readonly [HostId, EtcdFact | null, number, bool
 const node = { [TWO]: { ip: 'fd00::12', iface: 'eth0' } } as Settled['node']
 const listed = (world: World, ip: string): unknown => listedAt(readListing(world, { roles, node }), ip)
 
-describe('what is listed of a host', () => {
-  it('is what a server that votes tells of its address, in whatever form', () => {
+describe("a host's etcd membership", () => {
+  it("matches the host's address in a voter's member list, in any notation", () => {
     const world = worldOf([[ONE, etcd(), 5, true]])
     expect(listed(world, '10.0.0.11')).toEqual({ listed: 'voter' })
     expect(listed(world, 'fd00:0::12')).toEqual({ listed: 'learner' })
     expect(listed(world, '10.0.0.13')).toEqual({ listed: 'none' })
   })
 
-  it('is the newest list', () => {
+  it('uses the newest member list', () => {
     const world = worldOf([
       [ONE, etcd(), 5, true],
       [TWO, etcd({ members: MEMBERS.slice(0, 1) }), 6, true],
@@ -53,7 +53,7 @@ describe('what is listed of a host', () => {
     ['has ended since the list was told', { state: { kind: 'done' }, endedAt: 6 }, 'voter'],
     ['had ended before', { state: { kind: 'done' }, endedAt: 4 }, 'learner'],
     ['failed', { state: { kind: 'failed' }, endedAt: 6 }, 'learner'],
-  ] as const)('is what a promotion found that %s', (_what, order, value) => {
+  ] as const)('accounts for a promotion that %s', (_what, order, value) => {
     const world = worldOf([[ONE, etcd(), 5, true]])
     world.orders.set('ord-a', { kind: 'etcd.promote', change: TWO, ...order } as never)
     expect(listed(world, 'fd00::12')).toEqual({ listed: value })
@@ -64,7 +64,7 @@ describe('what is listed of a host', () => {
     ['is a learner', etcd({ member: 'learner', members: null }), true],
     ['knows no leader', etcd({ leader: null }), true],
     ['has no etcd', null, true],
-  ] as const)('is not known where the only server that could tell %s', (_what, fact, online) => {
+  ] as const)('is unknown when the only server that could report it %s', (_what, fact, online) => {
     expect(listed(worldOf([[ONE, fact, 5, online]]), '10.0.0.11')).toEqual({})
   })
 })

@@ -5,7 +5,7 @@ import { loadWorld } from './load.ts'
 
 const site = useSite(enrolLarge)
 
-it('takes hosts that have not come back for away since the start: until then nobody had missed them', async () => {
+it('loads every host as offline since startup', async () => {
   const { db, copies } = site.coordinator.context
   const { hosts, live } = await loadWorld(db, 5_000, copies)
   expect([...live.keys()].toSorted()).toEqual([...hosts.keys()].toSorted())

@@ -20,7 +20,7 @@ const approve = ({ json }: TestAnswer): Promise<TestAnswer> =>
   ask(`POST /api/v1/forecasts/${String(json['id'])}/approve`, { hash: json['hash'] })
 const isThere = (): boolean => world.coordinator.context.world.clusters.has('home')
 
-it('of a removed host are none, also after a restart: a cluster of the same name would wait for them for ever', async () => {
+it("a removed host's orders don't count as open after a restart, where they would block a new cluster with that name", async () => {
   await approve(await ask('POST /api/v1/clusters/home/forecast', { spec: SMALL }))
   await driveUntil(world.coordinator, world.site, { until: () => runState(world.coordinator) === 'done' })
   await approve(await ask('POST /api/v1/clusters/home/deletion', { confirm: 'home' }))
@@ -34,7 +34,7 @@ it('of a removed host are none, also after a restart: a cluster of the same name
   expect(openOrders(world.coordinator.context.world, 'home')).toEqual([])
 })
 
-it('are not open again because the clock was set back between two starts', async () => {
+it("ended orders don't reopen when the clock is set back between two starts", async () => {
   await approve(await ask('POST /api/v1/clusters/home/forecast', { spec: SMALL }))
   await driveUntil(world.coordinator, world.site, { until: () => runState(world.coordinator) === 'done' })
   const { context } = world.coordinator

@@ -23,7 +23,7 @@ const telling = (...told: readonly (readonly [HostId, readonly SnapshotFact[]])[
   return world
 }
 
-it('counts the servers that tell of a snapshot, each once however often it says so, and no agent', () => {
+it('counts each server that reports a snapshot once, and ignores agent nodes', () => {
   const again = { ...SNAPSHOT, sha256: 'b'.repeat(64) }
   expect(serversThatTold(telling([ONE, [SNAPSHOT, again]], [AGENT, [SNAPSHOT]]), SNAPSHOT)).toBe(1)
   expect(serversThatTold(telling([ONE, [SNAPSHOT]], [TWO, [again]]), SNAPSHOT)).toBe(2)

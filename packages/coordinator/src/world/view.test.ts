@@ -37,7 +37,7 @@ const seen = (one: Seen, two: Seen): { api: unknown; node: unknown } => {
 
 const ready = { ready: true, nodes: { one: NODE } }
 
-describe('who leads etcd', () => {
+describe('etcd leader', () => {
   const etcd = (id: string, leader: string | null): object => ({
     id,
     member: 'voter',
@@ -67,14 +67,14 @@ describe('who leads etcd', () => {
   }
   const [A, B] = [ONE as HostId, TWO as HostId]
 
-  it('is no agent to tell, however new its word', () => {
+  it("ignores an agent node's report, however new", () => {
     expect(leads([A, etcd('1', '1'), 90_000], [WORKER as HostId, etcd('3', '3'), 99_000])).toEqual({
       value: A,
       seenAt: 90_000,
     })
   })
 
-  it('is told by the newest that knows', () => {
+  it('comes from the newest report that names a leader', () => {
     expect(leads([A, etcd('1', '1'), 90_000], [B, etcd('2', '2'), 99_000])).toEqual({
       value: B,
       seenAt: 99_000,
@@ -85,14 +85,14 @@ describe('who leads etcd', () => {
     })
   })
 
-  it('may be a server that nobody knows, and nobody on SQLite', () => {
+  it('is null when the leader is an unknown member, and undefined on SQLite', () => {
     expect(leads([A, etcd('1', '7'), 90_000], [B, null, 99_000])).toEqual({ value: null, seenAt: 90_000 })
     expect(leads([A, null, 90_000], [B, null, 99_000])).toBeUndefined()
   })
 })
 
 describe('a cluster of several servers', () => {
-  it('has an API that is up where any server says so, whoever told last', () => {
+  it('reports the API as up when any server says so, whichever reported last', () => {
     const answer = { api: { value: 'up', seenAt: 90_000 }, node: 'ready' }
     expect(seen({ at: 90_000, sight: ready }, { at: 99_000, sight: { ready: false, nodes: null } })).toEqual(
       answer,
@@ -100,7 +100,7 @@ describe('a cluster of several servers', () => {
     expect(seen({ at: 90_000, sight: ready }, { at: 99_000, sight: null })).toEqual(answer)
   })
 
-  it('takes the Nodes from the newest that knows them', () => {
+  it('takes the Nodes from the newest report that has them', () => {
     const absent = { ready: true, nodes: {} }
     expect(seen({ at: 90_000, sight: ready }, { at: 99_000, sight: absent })).toEqual({
       api: { value: 'up', seenAt: 99_000 },
@@ -108,7 +108,7 @@ describe('a cluster of several servers', () => {
     })
   })
 
-  it('does not take the word of a server that is gone, or an old one, against a newer', () => {
+  it('prefers a newer report over one that is stale or from an offline server', () => {
     const down = { value: 'down', seenAt: 99_000 }
     expect(
       seen({ at: 90_000, sight: ready, online: false }, { at: 99_000, sight: { ready: false, nodes: null } })
@@ -121,7 +121,7 @@ describe('a cluster of several servers', () => {
   })
 })
 
-describe('a host that booted', () => {
+describe('a rebooted host', () => {
   const online = (told: string | undefined, boot: string | undefined): boolean | undefined => {
     const world = emptyWorld()
     world.clusters.set('home', {
@@ -152,12 +152,12 @@ describe('a host that booted', () => {
       .value
   }
 
-  it('counts as connected once it has told how it is since then', () => {
+  it('counts as online only once it has reported facts since the reboot', () => {
     expect(online('b-1 1', 'b-2 2')).toBe(false)
     expect(online('b-2 2', 'b-2 2')).toBe(true)
   })
 
-  it('is believed where it is not known of which boot its word is', () => {
+  it('counts as online when the boot id of its facts or session is unknown', () => {
     expect([online(undefined, 'b-2 2'), online('b-1 1', undefined)]).toEqual([true, true])
   })
 })

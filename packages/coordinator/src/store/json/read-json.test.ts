@@ -40,7 +40,7 @@ const DAMAGE = [
   ['setting', 'value', `'"one"'`, 'setting'],
 ] as const
 
-it('names the table, the row and the field of JSON that is invalid', async () => {
+it('names the table, row and field when stored JSON is invalid', async () => {
   await world.begin()
   await world.coordinator.plan()
   await readAll()
@@ -60,7 +60,7 @@ it('refuses a row that a newer version wrote', async () => {
   await expect(readAll()).rejects.toThrow(/^row home of table cluster .* newer version of Drover/)
 })
 
-it('reads a spec of version 1 that has no schedule as one without snapshots', async () => {
+it('reads a version 1 spec without a schedule as having snapshots disabled', async () => {
   await world.begin()
   await run("UPDATE cluster SET json_version = 1, spec = json_remove(spec, '$.snapshots')")
   expect((await readClusters(world.coordinator.context.db)).map(({ spec }) => spec.snapshots)).toEqual([
@@ -82,7 +82,7 @@ it('upgrades a plan of version 1 in memory, and approves it by the hash of its u
   expect(row && readPlan(row).spec.snapshots).toBe(false)
 })
 
-it('names the line of a plan that has no parameters', async () => {
+it('names the plan line whose step has no params', async () => {
   const id = String((await world.forecast()).json['id'])
   const row = await readForecast(world.coordinator.context.db, id)
   const bytes = Buffer.from(String(row?.bytes).replace('"params":', '"other":'))
@@ -93,7 +93,7 @@ it.each([
   ['{"cluster":"home"}', 'plan, field spec'],
   ['{"cluster"', 'plan: not JSON'],
   ['\u001f', "plan: it can't be decompressed"],
-])('names a damaged plan in the API, and does not approve it (%j)', async (text, what) => {
+])('returns an error naming the row when a damaged plan is read or approved (%j)', async (text, what) => {
   const made = await world.forecast()
   const id = String(made.json['id'])
   await world.coordinator.context.db

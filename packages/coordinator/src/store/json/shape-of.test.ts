@@ -17,7 +17,7 @@ const INPUT = z.strictObject({
 })
 const STORED = { name: 'Old!', ports: [80, 'all'], labels: { long: 0 }, more: { keep: 1 }, retired: true }
 
-it('accepts what only breaks a rule for input, and keeps unknown fields', () => {
+it('accepts stored data that only violates input rules, and keeps unknown fields', () => {
   expect(INPUT.safeParse(STORED).success).toBe(false)
   expect(shapeOf(INPUT, 'required').parse(STORED)).toEqual(STORED)
 })
@@ -33,7 +33,7 @@ it.each([
   expect(shapeOf(INPUT, 'filled').safeParse({ ...STORED, ...wrong }).success).toBe(false)
 })
 
-it.each([undefined, {}])('refuses or fills a missing default, as asked (%o)', (more) => {
+it.each([undefined, {}])('rejects or fills a missing default, depending on the mode (%o)', (more) => {
   expect(shapeOf(INPUT, 'required').safeParse({ ...STORED, more }).success).toBe(false)
   expect(shapeOf(INPUT, 'filled').parse({ ...STORED, more }).more).toEqual({ keep: 8 })
 })

@@ -18,7 +18,7 @@ const raw = <T>(work: (database: Database.Database) => T): T => {
 }
 
 describe('the database file', () => {
-  it('is WAL, FULL, of the owner alone, and every table is STRICT', async () => {
+  it('uses WAL mode, file mode 0600 and only STRICT tables', async () => {
     const { db } = world.opened
     expect(statSync(world.file).mode & 0o777).toBe(0o600)
     expect(raw((database) => database.pragma('journal_mode', { simple: true }))).toBe('wal')
@@ -41,7 +41,7 @@ describe('the database file', () => {
     ).rejects.toThrow('CHECK constraint failed')
   })
 
-  it('is refused where it was written by a newer Drover, and left as it is', async () => {
+  it('refuses a database written by a newer Drover and leaves it unchanged', async () => {
     await world.opened.close()
     raw((database) => database.pragma(`user_version = ${String(MIGRATIONS.length + 1)}`))
     await expect(openSqlite(world.file, { now: 2 })).rejects.toThrow('newer version of Drover')
@@ -50,14 +50,14 @@ describe('the database file', () => {
     world.opened = await openSqlite(world.file, { now: 3 })
   })
 
-  it('is refused where it is no database, and not overwritten', async () => {
+  it("refuses a file that isn't a database and doesn't overwrite it", async () => {
     const other = join(world.folder, 'other.db')
     writeFileSync(other, 'a letter to a friend, which is not a database at all, of some length'.repeat(100))
     await expect(openSqlite(other, { now: 2 })).rejects.toThrow('not a database')
     expect(statSync(other).size).toBe(6800)
   })
 
-  it('is copied before a migration touches what it holds, and the copy opens', async () => {
+  it('writes a readable backup before migrating', async () => {
     await writeSetting(world.opened.db, { key: 'colour', value: 'green' })
     await world.opened.close()
     // Simulate a database from an older version by lowering its schema version.
@@ -82,7 +82,7 @@ describe('the database file', () => {
     kept.close()
   })
 
-  it('keeps its old schema and number where a migration fails half-way', async () => {
+  it('keeps the old schema and version when a migration fails halfway', async () => {
     await world.opened.close()
     raw((database) => {
       database.exec('DROP TABLE idempotency')
@@ -102,7 +102,7 @@ describe('the database file', () => {
     world.opened = await openSqlite(world.file, { now: 6 })
   })
 
-  it('is copied whole while it is open', async () => {
+  it('writes a complete backup while the database is open', async () => {
     await writeSetting(world.opened.db, { key: 'colour', value: 'green' })
     const to = join(world.folder, 'copy.db')
     await world.opened.backup(to)

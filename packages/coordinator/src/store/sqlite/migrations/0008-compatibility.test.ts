@@ -39,7 +39,7 @@ it('a new installation stores the newest API level, so that a later release does
 it.each([
   { schema: 1, level: 1 },
   { schema: 6, level: 2 },
-])('schema $schema gets API level $level, also when its upgrade was cut short', async ({ schema, level }) => {
+])('schema $schema gets API level $level, even if its upgrade was interrupted', async ({ schema, level }) => {
   const file = databaseOf(schema)
   // This trigger makes the first startup fail after schema 7.
   run(
