@@ -6,7 +6,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import { boardOf, rulesOf } from '../../packages/coordinator/src/core/planner/addons/cluster-board.ts'
 import { hasApt, unpackPackage } from '../kit/unpack-package.ts'
 
-/** A minute each: all is well for two hours, and then no longer. */
+/** A series with one sample per minute that is healthy for two hours and then changes to `after`. */
 const turns = (series: string, before: number, after = before): object => ({
   series,
   values: `${String(before)}x120 ${String(after)}x1500`,

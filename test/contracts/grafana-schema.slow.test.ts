@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { boardOf } from '../../packages/coordinator/src/core/planner/addons/cluster-board.ts'
 
-/** Grafana Labs generates it from Grafana's schemas of boards, panels and queries. */
+/** Grafana Labs generates this SDK from Grafana's dashboard, panel and query schemas. */
 const SDK = 'github.com/grafana/grafana-foundation-sdk/go'
 const READER = `package main
 
@@ -32,7 +32,7 @@ func main() {
 `
 const BOARDS = {
   coordinator: readFileSync(new URL('../../deploy/grafana/drover.json', import.meta.url), 'utf8'),
-  // It has neither variables nor annotations, and leaves the empty lists to Grafana.
+  // The cluster dashboard has no variables or annotations, and relies on Grafana to default those lists.
   cluster: JSON.stringify({ templating: {}, annotations: {}, ...boardOf('home') }),
 }
 

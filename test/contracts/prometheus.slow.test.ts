@@ -19,7 +19,9 @@ const { panels } = JSON.parse(BOARD) as {
 
 const programOf = (name: string): string => `${unpackPackage('prometheus')}/usr/bin/${name}`
 
-/** A Prometheus with the rules, which scrapes a site as the guide says; gives a way to ask it. */
+/**
+ * Starts Prometheus with the alert rules, scraping the site as the guide describes. Returns a query function.
+ */
 const scrape = async (site: PageSite) => {
   const [{ root }, address] = [site.coordinator, `127.0.0.1:${String(await freePort())}`]
   const job = {
@@ -75,7 +77,7 @@ it.runIf(hasApt)(
     const alerts = async (): Promise<unknown> =>
       (await ask('ALERTS')).map(({ metric }) => String(metric['alertname'])).toSorted()
     await expect.poll(() => ask('up == 1'), { timeout: 60_000 }).toHaveLength(1)
-    // Scripted hosts upload nothing.
+    // Scripted hosts upload no backups.
     await expect.poll(alerts).toEqual(['DroverBackupOld'])
     const empty = new Map(panels.map(({ title, targets }) => [title, targets[0].expr]))
     const stillEmpty = async (): Promise<readonly string[]> => {
@@ -85,13 +87,13 @@ it.runIf(hasApt)(
     }
     await stillEmpty()
     await site.pullPlug('node-2')
-    // It has the only snapshot too.
+    // The dead server also holds the only snapshot.
     await expect
       .poll(alerts)
       .toEqual(['DroverBackupOld', 'DroverHostsAway', 'DroverRestorePointOld', 'DroverServerLost'])
     await (await site.plan(specOf('node-1', 'node-2', 'node-3').replace('80, 443', '80'))).approve()
     for (let round = 0; round < 2; round += 1) await site.coordinator.plan()
-    // Scripted hosts tell nothing of these.
+    // Scripted hosts don't report the data behind these panels.
     await expect
       .poll(stillEmpty)
       .toEqual(['First certificate ends in', "etcd's share of its quota", 'Round trips between servers'])

@@ -12,7 +12,7 @@ registerHooks({
 await import(process.argv[1])
 console.log([...loaded].join('\\n'))`
 
-/** The npm packages that importing a module loads, directly or not, in a fresh process. */
+/** Imports a module in a fresh process and lists the npm packages that it loads, directly or transitively. */
 export const packagesLoadedBy = (module: URL): readonly string[] =>
   execFileSync(process.execPath, ['--input-type=module', '-e', PROGRAM, module.href], { encoding: 'utf8' })
     .split('\n')

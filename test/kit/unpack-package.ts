@@ -5,12 +5,12 @@ import { fileURLToPath } from 'node:url'
 
 const CACHE = fileURLToPath(new URL('../../node_modules/.cache/drover-debian', import.meta.url))
 
-/** Whether Debian's packages can be had here. */
+/** Whether Debian packages can be downloaded on this machine. */
 export const hasApt: boolean = existsSync('/usr/bin/apt-get')
 
 /**
- * The folder with the files of a Debian package. It isn't installed: that would start its service on this
- * machine.
+ * Downloads and extracts a Debian package, and returns its directory. The package isn't installed, because
+ * that would start its service on this machine.
  */
 export const unpackPackage = (name: string): string => {
   const [folder, work] = [join(CACHE, name), join(CACHE, `${name}.part`)]

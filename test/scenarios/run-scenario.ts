@@ -3,12 +3,15 @@ import { type LoopWorld, makeWorld } from '../kit/loop-world/world.ts'
 
 const RULE = '----'
 
-/** Comments and blank lines as they are, or a command with its body; what it printed before is thrown away. */
+/** A comment or blank line, or a command with its body. The recorded output is discarded. */
 type Part =
   | { readonly kind: 'text'; readonly line: string }
   | { readonly kind: 'call'; readonly line: string; readonly body: readonly string[] }
 
-/** A scenario's parts: a command is followed by its body, a rule, and what it prints up to a blank line. */
+/**
+ * Parses a scenario file. Each command is followed by its body, a separator, and its output up to the next
+ * blank line.
+ */
 export const parseScenario = (text: string): readonly Part[] => {
   const parts: Part[] = []
   const lines = text.split('\n')
@@ -38,7 +41,7 @@ const runCall = (world: LoopWorld, line: string, body: readonly string[]): strin
   return command.run(world, { words, body: body.length === 0 ? '' : `${body.join('\n')}\n` })
 }
 
-/** Runs a scenario and gives the text as it should be: each command followed by what it really printed. */
+/** Runs a scenario, and returns its text with each command followed by its actual output. */
 export const runScenario = (text: string): string => {
   const world = makeWorld()
   const out = parseScenario(text).map((part) => {

@@ -1,7 +1,7 @@
 import { K3S, type Role, unitFileOf } from '@drover/protocol'
 import { stringify } from 'yaml'
 
-/** Settings by flag, as they take effect. */
+/** The effective k3s settings, keyed by flag name. */
 export type Intended = Readonly<Record<string, readonly string[]>>
 
 type Random = () => number
@@ -57,7 +57,7 @@ const OF_ROLE: Readonly<Record<Role, Readonly<Record<string, Choices>>>> = {
 
 const pick = <T>(random: Random, from: readonly T[]): T => from[Math.floor(random() * from.length)] as T
 
-/** Where the settings are written. `merged` is what the two config files amount to. */
+/** The sources that k3s reads settings from. `merged` is the result of merging the two config files. */
 type Sources = {
   readonly command: string[]
   readonly env: Record<string, string>
@@ -73,7 +73,7 @@ const commandWords = (random: Random, { name, kind }: Setting, value: string): r
   return [pick(random, value === 'true' ? [flag, `${flag}=true`, `${flag}=1`] : [`${flag}=false`])]
 }
 
-/** One value in one source, often with another value in a source that it takes precedence over. */
+/** Writes a value to one source, and often a decoy value to a source with lower precedence. */
 const placeValue = (random: Random, sources: Sources, setting: Setting): void => {
   const { name, values, variable, kind } = setting
   const [value = ''] = values
@@ -89,7 +89,7 @@ const placeValue = (random: Random, sources: Sources, setting: Setting): void =>
   sources.merged[name] = [value]
 }
 
-/** A list whose first entries are in config.yaml, the next ones in a drop-in, and the rest in the command. */
+/** Splits a list across config.yaml, a drop-in and the command line, in that order. */
 const placeList = (random: Random, sources: Sources, setting: Setting): void => {
   const { name, kind, values } = setting
   const dashed = values.map((value) => (kind === 'args' && random() < 0.5 ? `--${value}` : value))
@@ -103,7 +103,10 @@ const placeList = (random: Random, sources: Sources, setting: Setting): void => 
   sources.command.push(...written.slice(second).flatMap((value) => commandWords(random, setting, value)))
 }
 
-/** The words of `k3s.io/node-args`: the merged files, then the command, each `--name=value` cut in two. */
+/**
+ * Builds the `k3s.io/node-args` annotation: the merged config files, then the command line, with each
+ * `--name=value` split in two.
+ */
 const nodeArgs = (role: Role, { merged, command }: Sources): readonly string[] =>
   [
     role,
@@ -141,14 +144,20 @@ const filesOf = (
   }
 }
 
-/** A k3s installation: what it runs with, the files that cause that, and the annotations of its Node. */
+/**
+ * A generated k3s installation: its effective settings, the files that produce them, and its Node
+ * annotations.
+ */
 export type Installation = {
   readonly intended: Intended
   readonly files: Readonly<Record<string, string>>
   readonly annotations: Readonly<Record<string, string>>
 }
 
-/** Chooses settings, and spreads them over the command, the environment and config files in many spellings. */
+/**
+ * Picks random settings and spreads them over the command line, environment and config files, in varied
+ * syntax.
+ */
 export const generateInstallation = (random: Random, role: Role): Installation => {
   const sources: Sources = { command: [], env: {}, main: {}, dropIn: {}, merged: {} }
   const intended: Record<string, readonly string[]> = {}

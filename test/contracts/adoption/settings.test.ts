@@ -25,7 +25,7 @@ import { generateInstallation, type Installation, type Intended } from './instal
 
 const SEEDS = 60
 
-/** What the Drover agent reports of an installation. */
+/** Builds the Drover agent's report of an existing k3s installation. */
 const report = async (base: ExistingK3s, { annotations, files }: Installation): Promise<ExistingK3s> => {
   const addresses = [{ type: 'InternalIP', address: base.ip }]
   const status = { addresses, nodeInfo: { kubeletVersion: base.version } }
@@ -78,7 +78,10 @@ const isInSpec = ({ snapshots }: ClusterSpec, flag: string, value: string): bool
       flag
     ]
 
-/** Drover adds a server's own address to the certificate and k3s's own timing to etcd, as k3s itself does. */
+/**
+ * Like k3s itself, Drover adds the server's own address to the certificate and passes k3s's default timing to
+ * etcd.
+ */
 const IMPLIED = /^(?:10\.0\.0\.11|heartbeat-interval=500|election-timeout=5000)$/
 const plain = (values: readonly string[] = []): string =>
   values
@@ -86,7 +89,10 @@ const plain = (values: readonly string[] = []): string =>
     .toSorted()
     .join('\n')
 
-/** Checked here without the product's comparison: what is neither kept nor named in the plan. */
+/**
+ * Lists the settings that are neither preserved nor mentioned in the plan. This deliberately avoids the
+ * product's own comparison.
+ */
 const silentLosses = (input: PlanInput, intended: Intended, next: Intended): readonly string[] => {
   const { findings } = planCluster(input)
   const warnings = findings.flatMap(({ level, said }) => (level === 'asks' ? render(said) : []))
@@ -117,7 +123,7 @@ it('every generated setting has its effect after adoption, or the plan names the
       const known = [...Object.keys(intended), ...GENERATED[role].split(/\s+/)]
       const added = Object.keys(next).filter((flag) => !known.includes(flag))
       const lost = silentLosses(input, intended, next)
-      // Nothing is pending if the files, as the agent reads them, give what the Node shows.
+      // Nothing is pending when the files, as the agent parses them, match the Node's annotations.
       expect({ seed, node, lost, added, pending }).toEqual({
         seed,
         node,

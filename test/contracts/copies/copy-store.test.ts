@@ -9,7 +9,7 @@ import { createFolderStore } from '../../../packages/coordinator/src/copies/fold
 import { createMemoryCopies } from '../../kit/coordinator/memory-copies.ts'
 
 const SNAPSHOT = STEPS['snapshot.copy'].example.snapshot
-/** Another content under the same name. */
+/** A snapshot with the same name but different content. */
 const AGAIN: Snapshot = { ...SNAPSHOT, sha256: 'b'.repeat(64) }
 const HEAD = Buffer.from(copyHead(SNAPSHOT)).toString()
 const WEEK = 7 * 86_400_000

@@ -17,7 +17,7 @@ const fresh = (): string => {
 }
 
 describe.each(BACKENDS.map((backend) => [backend.name, backend] as const))('%s', (_name, backend) => {
-  /** A host on which these rules are kept. */
+  /** Creates a host with these rules committed. */
   const keeping = async (ruleset: Ruleset): Promise<string> => {
     const root = fresh()
     await backend.stage(hostOf(root), { ruleset, windowMs: 5_000 })

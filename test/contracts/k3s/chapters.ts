@@ -16,8 +16,8 @@ import { tokens } from './facts/tokens.ts'
 import type { Chapter } from './site.ts'
 
 /**
- * All that Drover relies on of k3s, in the order it is looked at: later chapters use the hosts as earlier
- * ones leave them.
+ * All k3s behaviour that Drover relies on. Order matters: each chapter uses the hosts as the previous one
+ * left them.
  */
 export const CHAPTERS: readonly Chapter[] = [
   server,

@@ -1,11 +1,10 @@
 import type { Host } from '../../lab/host.ts'
 
-/** An answer. */
 export type Answer = { readonly status: number; readonly body: string }
 
 /**
- * How to ask: basic credentials `user:secret`, or the administrator's certificate of the server host; method
- * and body.
+ * Request options. `user` is basic auth as `user:secret`, and `admin` uses the server's admin client
+ * certificate.
  */
 export type Asking = {
   readonly user?: string
@@ -17,7 +16,7 @@ export type Asking = {
 
 const TLS = '/var/lib/rancher/k3s/server/tls'
 
-/** One request by the host's own curl; the server's certificate is not checked unless the administrator asks. */
+/** Sends one request with curl on the host. The server's certificate is only verified when `admin` is set. */
 export async function curl(host: Host, url: string, asking: Asking = {}): Promise<Answer> {
   const trust =
     asking.admin === true
@@ -43,7 +42,7 @@ export async function curl(host: Host, url: string, asking: Asking = {}): Promis
   return { status, body: lines.slice(0, -1).join('\n') }
 }
 
-/** The server's own API as its administrator; throws unless the answer is 200. */
+/** Reads a path from the server's local Kubernetes API as admin. Throws unless the status is 200. */
 export async function readApi(host: Host, path: string): Promise<unknown> {
   const answer = await curl(host, `https://127.0.0.1:6443${path}`, { admin: true })
   if (answer.status !== 200) throw new Error(`${path}: ${answer.status} ${answer.body}`)

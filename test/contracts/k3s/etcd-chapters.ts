@@ -4,5 +4,5 @@ import { join } from './facts/join.ts'
 import { removal } from './facts/removal.ts'
 import { clusterReset } from './facts/reset.ts'
 
-/** All that Drover relies on of servers on etcd, in the order it is looked at. */
+/** All behaviour of k3s servers with etcd that Drover relies on, in the order it is checked. */
 export const ETCD_CHAPTERS: readonly EtcdChapter[] = [etcd, join, removal, clusterReset]

@@ -10,14 +10,14 @@ const MemberSchema = z.object({
   isLearner: z.boolean().default(false),
 })
 
-/** A member as etcd's gateway prints it: the id is decimal text. */
+/** An etcd member as the gRPC gateway returns it. The ID is a decimal string. */
 export type Member = z.infer<typeof MemberSchema>
 
 const ListSchema = z.object({ members: z.array(MemberSchema) })
 const ANSWER = /^([^]*)\n(\d+)$/
 const TLS = '/var/lib/rancher/k3s/server/tls/etcd'
 
-/** One call of the gateway of a server's own member, with the client certificate of that server. */
+/** Calls the gRPC gateway of the server's local etcd member, using the server's client certificate. */
 export async function gateway(
   host: Host,
   path: string,
@@ -31,11 +31,11 @@ export async function gateway(
   return { status: Number(status), body: said }
 }
 
-/** The members that a server's own member knows. */
+/** Lists the members known to the server's local etcd member. */
 export const readMembers = async (host: Host): Promise<Member[]> =>
   ListSchema.parse(JSON.parse((await gateway(host, '/v3/cluster/member/list')).body)).members
 
-/** The member of a node, by what comes before the last dash of its name or by its address. */
+/** Finds a host's etcd member by its name (up to the last dash) or by its peer address. */
 export const memberOf = (members: readonly Member[], host: Host): Member | undefined =>
   members.find(
     (member) =>
@@ -54,7 +54,7 @@ export const voter = (server: Host, host: Host): Promise<Member> =>
     120_000,
   )
 
-/** Promotes a host's learner through the gateway of a voter, asking until it is one. */
+/** Promotes a host's learner through a voter's gateway, retrying until the promotion succeeds. */
 export async function promote(server: Host, host: Host): Promise<Member> {
   const learner = await until(`${host.name} is listed`, async () => memberOf(await readMembers(server), host))
   return until(`${host.name} is promoted`, async () => {
@@ -69,10 +69,10 @@ const StatusSchema = z.object({
   leader: z.string().default('0'),
 })
 
-/** What a server's own member says of itself: its id and its leader's, as text. */
+/** Reads the local etcd member's own ID and its leader's ID, both as strings. */
 export const readStatus = async (host: Host): Promise<z.infer<typeof StatusSchema>> =>
   StatusSchema.parse(JSON.parse((await gateway(host, '/v3/maintenance/status')).body))
 
-/** What a server's own member answers on 2381. */
+/** Reads the local etcd member's health endpoint on port 2381. */
 export const readHealth = async (host: Host): Promise<string> =>
   (await host.exec(['curl', '-sS', '-m', '5', 'http://127.0.0.1:2381/health'])).stdout

@@ -2,7 +2,7 @@ import type { Host } from '../../lab/host.ts'
 import { unitText, writeConfig } from './install.ts'
 import { SECRETS, type ChapterOf, type FactOf, type Subject } from './site.ts'
 
-/** Three hosts that become servers on etcd, and one that is an agent of them in the end. */
+/** Three hosts that become k3s servers with etcd, and one that later joins them as an agent. */
 export type EtcdSite = {
   readonly subject: Subject
   readonly first: Host
@@ -11,17 +11,20 @@ export type EtcdSite = {
   readonly agent: Host
 }
 
-/** One thing that Drover relies on of servers on etcd. */
+/** One behaviour of k3s servers with etcd that Drover relies on. */
 export type EtcdFact = FactOf<EtcdSite>
 
-/** Facts of servers on etcd that share a preparation. */
+/** A group of etcd checks that share their setup. */
 export type EtcdChapter = ChapterOf<EtcdSite>
 
-/** The host's units are in this state. */
+/** Returns the output of `systemctl is-active k3s` on the host. */
 export const activeState = async (host: Host): Promise<string> =>
   (await host.exec(['systemctl', 'is-active', 'k3s'])).stdout.trim()
 
-/** Configures a server as Drover does, with a timing of its own for etcd; `more` says how it begins. */
+/**
+ * Configures a server as Drover does, but with custom etcd timing. `extraConfig` selects whether it
+ * initializes or joins a cluster.
+ */
 export async function configureMember(host: Host, more: string): Promise<void> {
   const own = [
     'token-file: /etc/rancher/k3s/server-token',
@@ -43,5 +46,5 @@ export async function configureMember(host: Host, more: string): Promise<void> {
   await host.must('systemctl daemon-reload')
 }
 
-/** What makes a server a joiner of another. */
+/** Returns the config line that makes a server join `server`. */
 export const joining = (server: Host): string => `server: https://${server.address}:6443`

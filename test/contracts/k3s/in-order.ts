@@ -1,4 +1,4 @@
-/** Those pieces of a text that come one after the other, up to the first that is missing where it should be. */
+/** Returns the pieces that appear in `text` in sequence, stopping at the first one that is missing. */
 export function inOrder(text: string, pieces: readonly string[]): string[] {
   const found: string[] = []
   let at = 0

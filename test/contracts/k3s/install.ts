@@ -5,7 +5,7 @@ import { SECRETS, type Site, type Subject } from './site.ts'
 const OFF =
   'disable: [traefik, servicelb, metrics-server, local-storage, coredns]\ndisable-helm-controller: true\n'
 
-/** A unit in the upstream shape. */
+/** Returns a systemd unit modelled on the upstream k3s unit. */
 export const unitText = (command: string): string => `[Unit]
 Description=Lightweight Kubernetes
 Documentation=https://k3s.io
@@ -34,7 +34,7 @@ ExecStartPre=-/sbin/modprobe overlay
 ExecStart=/usr/local/bin/k3s ${command}
 `
 
-/** Puts the executable, its links and the images on a host. */
+/** Installs the k3s binary, its symlinks and the container images on a host. */
 export async function installBinary(subject: Subject, host: Host): Promise<void> {
   await host.writeFile('/usr/local/bin/k3s', readFileSync(subject.binary), 0o755)
   await host.must('ln -sf k3s /usr/local/bin/kubectl')
@@ -50,7 +50,7 @@ export async function installBinary(subject: Subject, host: Host): Promise<void>
 export const writeConfig = (host: Host, name: string, text: string): Promise<void> =>
   host.writeFile(`/etc/rancher/k3s/${name}`, text, 0o600)
 
-/** The server's configuration: a file, two drop-ins, and a file that is no drop-in. */
+/** Writes the server's config file, two drop-ins, and a file that k3s must not read as a drop-in. */
 export async function configureServer(site: Site): Promise<void> {
   const { server } = site
   const own = [
@@ -77,7 +77,7 @@ export async function configureServer(site: Site): Promise<void> {
   await server.writeFile('/etc/systemd/system/k3s.service', unitText('server'))
 }
 
-/** The agent's configuration, with a label on the command line of its unit too. */
+/** Writes the agent's token, config file and systemd unit. */
 export async function configureAgent(site: Site, more = ''): Promise<void> {
   const { agent, server } = site
   const own = [
@@ -103,9 +103,9 @@ spec:
     - { name: sleeper, image: "docker.io/library/busybox:lab", imagePullPolicy: Never, command: ["/bin/busybox", "sleep", "100000"] }
 `
 
-/** A pod that a node runs without asking anybody. */
+/** Writes a static pod, which the kubelet runs without the API server. */
 export const writeStaticPod = (host: Host): Promise<void> =>
   host.writeFile('/var/lib/rancher/k3s/agent/pod-manifests/sleeper.yaml', POD, 0o600)
 
-/** The smallest configuration of a server that stands alone. */
+/** Returns the minimal config for a standalone server. */
 export const aloneConfig = (host: Host): string => `node-ip: ${host.address}\nflannel-iface: eth0\n${OFF}`

@@ -24,23 +24,21 @@ const NodeSchema = z.object({
   }),
 })
 
-/** What Drover reads of a Node. */
+/** The fields of a Kubernetes Node that Drover reads. */
 export type Node = z.infer<typeof NodeSchema>
 
 const NodesSchema = z.object({ items: z.array(NodeSchema) })
 
-/** Every Node of a server's cluster, read on the server host. */
+/** Lists all Nodes through the server's local API. */
 export const readNodes = async (server: Host): Promise<Node[]> =>
   NodesSchema.parse(await readApi(server, '/api/v1/nodes')).items
 
-/** One Node, or undefined. */
 export const findNode = async (server: Host, name: string): Promise<Node | undefined> =>
   (await readNodes(server)).find((node) => node.metadata.name === name)
 
 const ready = (node: Node): boolean =>
   node.status.conditions.some((one) => one.type === 'Ready' && one.status === 'True')
 
-/** Waits for a Node that is Ready. */
 export const readyNode = (server: Host, name: string): Promise<Node> =>
   until(`node ${name} Ready`, async () => {
     const node = await findNode(server, name).catch(() => undefined)

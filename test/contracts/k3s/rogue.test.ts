@@ -20,7 +20,10 @@ beforeAll(async () => {
 })
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
-/** Somebody else at the address of the first server: has a CA, and takes down who says what to it. */
+/**
+ * Starts an impostor at the first server's address. It has its own CA and records each request's path and
+ * credentials.
+ */
 const startRogue = async () => {
   const certificate = await makeCertificate({ names: ['127.0.0.1'] })
   const heard: string[] = []
@@ -38,7 +41,10 @@ const startRogue = async () => {
   return { heard, server, url: `https://127.0.0.1:${String((server.address() as AddressInfo).port)}` }
 }
 
-/** What a joining server with the files that Drover writes says to the rogue, until k3s gives up. */
+/**
+ * Runs a joining server with the files that Drover writes until k3s exits, and returns the requests that the
+ * impostor received.
+ */
 const joinRogue = async (ca?: string): Promise<readonly string[]> => {
   const root = mkdtempSync(`${folder}/host-`)
   const rogue = await startRogue()

@@ -6,8 +6,8 @@ const TLS = '/var/lib/rancher/k3s/server/tls/etcd'
 const PIECES = '/root/pieces'
 
 /**
- * A snapshot of a server's member by its gateway, to a file of the host: pieces in base64, the last of them
- * the sum of the bytes before.
+ * Saves an etcd snapshot to a file on the host through the gRPC gateway. The gateway streams base64 chunks,
+ * and the last chunk is the checksum of the rest.
  */
 export const saveSnapshot = async (host: Host, to: string): Promise<Buffer> => {
   await host.must(

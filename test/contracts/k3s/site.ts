@@ -1,15 +1,15 @@
 import type { Host } from '../../lab/host.ts'
 
-/** What the contract is held against: the stand-in, or a k3s that `K3S_BIN` names. */
+/** The k3s that the contract runs against: the stand-in, or the real binary in `K3S_BIN`. */
 export type Subject = {
   readonly kind: 'stand-in' | 'k3s'
-  /** The executable on this machine. */
+  /** Path of the executable on this machine. */
   readonly binary: string
-  /** Folder with image archives (`K3S_IMAGES`), for pods without a registry. */
+  /** Directory of image archives (`K3S_IMAGES`), so pods can run without a registry. */
   readonly images: string | undefined
 }
 
-/** Three hosts: a server, an agent of it, and one where things go wrong. */
+/** The hosts of the k3s contract: a server, its agent, and a spare host for failure cases. */
 export type Site = {
   readonly subject: Subject
   readonly server: Host
@@ -17,21 +17,21 @@ export type Site = {
   readonly spare: Host
 }
 
-/** The bare secrets of the two tokens. */
+/** The secret parts of the server token and the agent token. */
 export const SECRETS = { server: 'contract-server-secret', agent: 'contract-agent-secret' } as const
 
-/** One thing that Drover relies on; the check throws when it is not so. */
+/** One k3s behaviour that Drover relies on. `check` throws if k3s behaves differently. */
 export type FactOf<S> = { readonly name: string; readonly check: (site: S) => Promise<void> }
 
-/** Facts that share a preparation, in the order they are looked at. */
+/** A group of checks that share their setup and run in order. */
 export type ChapterOf<S> = {
   readonly title: string
   readonly prepare?: (site: S) => Promise<void>
   readonly facts: readonly FactOf<S>[]
 }
 
-/** A fact of one server and an agent of it. */
+/** A k3s behaviour that is checked on one server and its agent. */
 export type Fact = FactOf<Site>
 
-/** A chapter of one server and an agent of it. */
+/** A group of checks that run on one server and its agent. */
 export type Chapter = ChapterOf<Site>

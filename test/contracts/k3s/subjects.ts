@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { buildDouble } from '../../kit/k3s-double/build.ts'
 import type { Subject } from './site.ts'
 
-/** The stand-in always, and the k3s that `K3S_BIN` names; the stand-in is built into the folder. */
+/** Builds the stand-in into `folder` and returns it, plus the real k3s if `K3S_BIN` is set. */
 export async function subjects(
   folder: string,
   env: Readonly<Record<string, string | undefined>>,

@@ -1,7 +1,7 @@
 import type { Host } from '../../lab/host.ts'
 import { until } from './until.ts'
 
-/** What a k3s in the foreground said before it ended or was stopped. */
+/** The log and exit status of a one-off k3s run. */
 export type Trial = { readonly text: string; readonly running: boolean; readonly code: number }
 
 async function endOf(host: Host, unit: string): Promise<{ over: boolean; code: number }> {
@@ -10,14 +10,16 @@ async function endOf(host: Host, unit: string): Promise<{ over: boolean; code: n
   return { over, code: Number(/ExecMainStatus=(\d+)/.exec(text)?.[1]) }
 }
 
-/** Everything the unit has said, line by line. */
+/** Returns the unit's complete journal. */
 export const journalOf = async (host: Host, unit: string): Promise<string> =>
   host.must(`journalctl --no-pager -q -o cat -u ${unit}`)
 
-/** How long to watch a k3s in the foreground: to its end, or until it says something. */
+/**
+ * The arguments of a one-off k3s run, and when to stop watching: at exit, or when the log matches a pattern.
+ */
 export type Watch = { readonly words: string; readonly until: RegExp | 'its end' }
 
-/** Runs `k3s <words>` without systemd's restarts, then kills it and everything it started. */
+/** Runs `k3s <args>` without systemd restarts, then kills it and all its child processes. */
 export async function tryK3s(host: Host, { words, until: wanted }: Watch): Promise<Trial> {
   const unit = `trial-${Date.now()}.service`
   await host.must(
@@ -38,8 +40,8 @@ export async function tryK3s(host: Host, { words, until: wanted }: Watch): Promi
 }
 
 /**
- * Sets a host back to one where k3s was never configured (the unpacked binary, the images and the node
- * password stay: the server knows it).
+ * Resets a host as if k3s had never been configured. The unpacked binary and images stay, and so does the
+ * node password, because the server remembers it.
  */
 export async function cleanSlate(host: Host): Promise<void> {
   await host.must(

@@ -1,6 +1,6 @@
 import { setTimeout as wait } from 'node:timers/promises'
 
-/** Asks again and again until the answer is there; throws with what was waited for when the limit has passed. */
+/** Polls until `check` returns a value. On timeout, throws an error that names the awaited condition. */
 export async function until<T>(
   what: string,
   ask: () => Promise<T | undefined | false>,
@@ -15,7 +15,7 @@ export async function until<T>(
   }
 }
 
-/** Asks again and again for so long; throws if there is an answer. */
+/** Polls for `forMs` and throws if `check` ever returns a value. */
 export async function never(what: string, ask: () => Promise<unknown>, forMs: number): Promise<void> {
   const end = performance.now() + forMs
   while (performance.now() < end) {

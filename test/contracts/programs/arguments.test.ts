@@ -43,7 +43,7 @@ const PROGRAMS = {
   'children.cjs': asProcess('children.ts'),
 } as const
 
-/** Every file of the coordinator's home, with its content and when it was written last. */
+/** Maps each file in the coordinator's data directory to its modification time and content hash. */
 const filesOf = (): Readonly<Record<string, string>> =>
   Object.fromEntries(
     readdirSync(root, { recursive: true, withFileTypes: true })

@@ -14,7 +14,8 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { installerFor } from '../../../packages/coordinator/src/assets.ts'
 
-// What the installers do before they are root. `id` says that this user isn't, and `sudo` only writes down what it was given.
+// Tests the install scripts up to the point where they become root. A fake `id` reports a non-root user, and
+// a fake `sudo` only records its arguments.
 
 const deploy = join(import.meta.dirname, '../../../deploy')
 const KEY = `drvk1_${'a'.repeat(56)}`
@@ -31,7 +32,7 @@ beforeEach(() => {
   held.agent = join(held.folder, 'install.sh')
   mkdirSync(held.tools)
   tool('id', 'echo 1000')
-  // the last argument is the file with the proxies, where there is one
+  // The last argument is the proxy settings file, if there is one.
   tool(
     'sudo',
     `for last; do :; done; echo "$*" >'${held.folder}/sudo'; env | grep _proxy | sort >'${held.folder}/env'; [ ! -f "$last" ] || cat "$last" >'${held.folder}/proxies'; exit 3`,

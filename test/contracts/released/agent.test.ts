@@ -12,7 +12,9 @@ import { readSchedules } from '../../../packages/agent/src/schedule/schedule-fil
 import { hostOf } from '../step/step-case.ts'
 import { unpack, VERSIONS } from './unpack.ts'
 
-/** What a host of a version was: how many orders its journals know, and whether it takes snapshots. */
+/**
+ * The archived hosts of each release, with the expected number of journaled orders and snapshot schedules.
+ */
 const HOSTS = [
   { version: '0d90f54', archive: 'node-1.tar.gz', orders: 22, schedules: 1 },
   { version: '0d90f54', archive: 'node-4.tar.gz', orders: 6, schedules: 0 },

@@ -19,7 +19,7 @@ const RELEASES = [
 const faults = (schema: z.ZodType, text: string): string[] =>
   schema.safeParse(JSON.parse(text)).error?.issues.map(({ path, code }) => `${path.join('.')}: ${code}`) ?? []
 
-/** The data of a stream's events, up to the first one for which `isLast` is true. */
+/** Reads the data of server-sent events until `isLast` matches one. */
 const readEvents = async (stream: Readable, isLast: (data: string) => boolean): Promise<string[]> => {
   let text = ''
   for await (const piece of stream) {
@@ -38,7 +38,7 @@ describe.each(RELEASES)('an installation that was upgraded from $commit', ({ com
   beforeAll(async () => {
     const { at } = JSON.parse(readFileSync(join(RELEASED, commit, 'answers.json'), 'utf8')) as { at: number }
     held.root = unpack(commit, 'coordinator-home.tar.gz')
-    // Some days later, so that there are findings with codes that the release didn't have.
+    // Start a few days later, so there are findings with codes that the release didn't have.
     const clock = createTestClock(at + 3 * 86_400_000)
     held.coordinator = await startTestCoordinator({ root: join(held.root, 'coordinator'), clock })
     held.token = await held.coordinator.token('admin')

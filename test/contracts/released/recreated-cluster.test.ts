@@ -11,10 +11,10 @@ import { createTestClock } from '../../kit/coordinator/clock.ts'
 import { startTestCoordinator, type TestCoordinator } from '../../kit/coordinator/coordinator.ts'
 import { unpack } from './unpack.ts'
 
-// Release 3312bca9 created, deleted, created, deleted and created a cluster called home.
+// In this fixture, release 3312bca9 created a cluster named home three times and deleted the first two.
 
 const AT = 1_798_271_200_000
-/** The backups of the first, the second and the present cluster. */
+/** The backups of the first, second and current cluster. */
 const BACKUPS = [['of-first', 'of-first-dated-ahead'], ['of-second'], ['of-third', 'of-third-dated-back']]
 
 const held = { folder: '', root: '' }

@@ -10,11 +10,11 @@ type Document = {
   readonly components: { readonly schemas: Record<string, object> }
 }
 
-/** The openapi.json of a release, as checks. */
+/** Validators built from a release's openapi.json. */
 export type ReleasedApi = {
-  /** The paths that it answers a GET on with JSON. */
+  /** The paths that respond to GET with JSON. */
   readonly reads: readonly string[]
-  /** The schema of a good answer of an operation, such as `get /api/v1/hosts/{name}`. */
+  /** Returns the success response schema of an operation, such as `get /api/v1/hosts/{name}`. */
   readonly answer: (operation: string) => z.ZodType
   readonly schema: (name: string) => z.ZodType
 }
@@ -24,10 +24,10 @@ const jsonOf = (operation: Operation | undefined): object | undefined =>
     'application/json'
   ]?.schema
 
-/** Reads the one of a released commit. */
+/** Loads the openapi.json of a released commit. */
 export const readReleasedApi = (commit: string): ReleasedApi => {
   const text = gunzipSync(readFileSync(join(RELEASED, `openapi-${commit}.json.gz`))).toString()
-  // zod compiles patterns without the flag for Unicode classes.
+  // zod compiles patterns without the `u` flag, so replace the Unicode classes.
   const plain = text
     .replaceAll('#/components/schemas/', '#/$defs/')
     .replaceAll(String.raw`\\p{L}\\p{N}`, 'A-Za-z0-9')

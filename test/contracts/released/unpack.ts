@@ -3,13 +3,13 @@ import { mkdtempSync, readdirSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 
-/** The folder of what released versions stored. */
+/** The directory of fixtures written by released versions. */
 export const RELEASED = join(import.meta.dirname, '../../fixtures/released')
 
 /** The commits that were released. */
 export const VERSIONS = readdirSync(RELEASED).filter((name) => statSync(join(RELEASED, name)).isDirectory())
 
-/** Unpacks an archive of a released version into a new folder, with the times of its files. */
+/** Unpacks a release's fixture archive into a new temporary directory, preserving modification times. */
 export const unpack = (version: string, archive: string): string => {
   const root = mkdtempSync(join(tmpdir(), 'drover-released-'))
   execFileSync('tar', ['xzpf', join(RELEASED, version, archive), '-C', root, '--no-same-owner'])

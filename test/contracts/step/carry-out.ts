@@ -13,7 +13,6 @@ import {
 import { readWorld, worldFile } from '../../kit/fake-host/world.ts'
 import { hostOf, kindOf, orderBefore, putOlder, SECRETS, type StepCase, stepsBefore } from './step-case.ts'
 
-/** How an order is carried out in a test. */
 export type CarryOut = {
   readonly root: string
   readonly order: TypedOrder
@@ -23,7 +22,9 @@ export type CarryOut = {
   readonly secrets?: Readonly<Record<string, string>>
 }
 
-/** Runs an order's step by the real runner with a real journal file beside the host's folder. */
+/**
+ * Executes an order with the real step runner, using a real journal file next to the host's root directory.
+ */
 export const carryOut = async ({
   root,
   order,
@@ -49,18 +50,19 @@ export const carryOut = async ({
   }
 }
 
-/** Brings a host to where a case comes next. */
+/** Runs the steps that must precede a case, and creates the case's other preconditions. */
 export const stage = async (root: string, of: StepCase): Promise<void> => {
   for (const before of stepsBefore(of)) {
     const end = await carryOut({ root, order: orderBefore(before, of) })
     if (end.type !== 'DONE') throw new Error(`${before} before ${of}: ${JSON.stringify(end)}`)
   }
   putOlder(root, kindOf(of))
-  // A front end that is on lets through what the kept rules let in: the agent sees to that within seconds.
+  // In production the agent opens an active firewall front end for the committed rules within seconds. Do
+  // that here.
   if (of === 'firewall.replace') await hostOf(root).firewall.align()
 }
 
-/** A second host that is in every way like the first. */
+/** Makes an exact copy of a fake host. */
 export const copyHost = (root: string, to: string): void => {
   cpSync(root, to, { recursive: true, preserveTimestamps: true, verbatimSymlinks: true, force: true })
   cpSync(worldFile(root), worldFile(to))
@@ -77,10 +79,10 @@ const OF_K3S = [
   '/sys/',
   '/var/lib/drover/k3s-was-active',
 ]
-/** Copies for undos, transactions on their way, and the dead-man of a stage, which ends with the stage. */
+/** Rollback copies, in-flight transactions and the firewall rollback timer, which are all temporary. */
 const OF_RUNNER = ['/var/lib/drover/undo', '/run/drover', '/var/lib/drover/firewall']
 
-/** What new connections go through for good. */
+/** The permanent firewall rules that apply to new connections. */
 const inForce = ({ nft }: ReturnType<typeof readWorld>): string =>
   JSON.stringify(
     nft?.rules.filter(({ chain, expr }) => chain === 'edge' && !JSON.stringify(expr).includes('@armed')) ??
@@ -106,8 +108,8 @@ const walk = (root: string, folder: string): readonly string[] =>
   })
 
 /**
- * Everything on a host that a step could have changed, by path; what k3s itself writes only where `withK3s`
- * says so.
+ * Captures everything on a host that a step could change, keyed by path. Files that k3s itself writes are
+ * only included with `withK3s`.
  */
 export const pictureOf = (root: string, withK3s = false): Readonly<Record<string, string>> => {
   const left = withK3s ? OF_RUNNER : [...OF_K3S, ...OF_RUNNER]

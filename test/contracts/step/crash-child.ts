@@ -3,7 +3,7 @@ import { wrapChanges } from '@drover/agent'
 import { carryOut } from './carry-out.ts'
 import { CASES, hostOf, orderOf } from './step-case.ts'
 
-/** Dies as by `kill -9` at the n-th call; 0 never. */
+/** Returns a function that kills this process with SIGKILL on its n-th call. With 0 it never does. */
 const dieAt = (place: number): (() => void) => {
   let calls = 0
   return () => {

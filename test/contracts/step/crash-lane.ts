@@ -10,21 +10,24 @@ import { carryOut, pictureOf } from './carry-out.ts'
 import { createModels } from './models.ts'
 import { orderOf, type StepCase } from './step-case.ts'
 
-/** A bundled CommonJS package asks for Node's own modules by `require`. */
+/** Bundled CommonJS packages load Node's built-in modules with `require`. */
 const REQUIRE = "import{createRequire}from'node:module';const require=createRequire(import.meta.url);"
 
-/** Where a child dies: at the n-th call of the journal's hook, or around the n-th change; nothing: nowhere. */
+/**
+ * Where the child process is killed: at the n-th journal hook call, or at the n-th point before or after a
+ * host change. If both are omitted, it isn't killed.
+ */
 export type Places = { readonly append?: number; readonly change?: number }
 
-/** Hosts to kill steps on. */
+/** Runs steps on fake hosts in a child process that is killed at chosen points. */
 export type CrashLane = {
-  /** A host on which this case comes next. */
+  /** Creates a host that is prepared for this case. */
   readonly fresh: (kind: StepCase) => Promise<string>
-  /** Carries the step out in a process of its own; true where it was killed before it ended. */
+  /** Executes the step in a child process. Returns true if the child was killed before it finished. */
   readonly dies: (root: string, kind: StepCase, places: Places) => Promise<boolean>
   /**
-   * Kills the step at each place, carries it on and compares with the undisturbed one; gives the number of
-   * places and those that ended otherwise.
+   * Kills the step at each crash point, resumes it and compares the result with an uninterrupted run. Returns
+   * the number of crash points and the mismatches.
    */
   readonly killEverywhere: (
     kind: StepCase,
@@ -42,11 +45,14 @@ const dies = (program: string, args: readonly string[]): Promise<boolean> =>
 
 const COUNTED = /k3s-(?:started|installed)\.json$|meta\.json$/
 
-/** Nothing tells that k3s has set its certificates aside, and to do so again changes nothing. */
+/** A step can't detect that k3s has already moved its certificates away, and repeating that is harmless. */
 const isRepeat = (line: string, at: number, all: readonly string[]): boolean =>
   line === 'certificates aside' && all[at - 1] === line
 
-/** Files, processes and mounts of a host, and what k3s did on it; without files that hold times and counts. */
+/**
+ * Serializes a host's files, processes, mounts and k3s ledger, leaving out files that contain timestamps or
+ * counters.
+ */
 const outcome = (root: string): string => {
   const files = Object.entries(pictureOf(root, true)).filter(([path]) => !COUNTED.test(path))
   const ledger = ledgerOf(root).filter((line, at, all) => !isRepeat(line, at, all))
@@ -54,8 +60,8 @@ const outcome = (root: string): string => {
 }
 
 /**
- * Builds the child before a file's tests (one file starts five times as fast as the sources) and removes all
- * after them.
+ * Bundles the child program before a file's tests and cleans up after them. The bundle starts five times
+ * faster than the sources.
  */
 export const createCrashLane = (): CrashLane => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-crash-'))

@@ -3,7 +3,7 @@ import { createCrashLane } from './crash-lane.ts'
 import { CASES } from './step-case.ts'
 
 const lane = createCrashLane()
-/** These change one thing, each by one call, or nothing on the host itself. */
+/** These steps make at most one change to the host, in a single call. */
 const ONE_CHANGE = new Set(['snapshot.copy', 'node.drain', 'node.label', 'etcd.remove'])
 
 describe.each(CASES)('%s', (kind) => {
@@ -18,7 +18,7 @@ describe.each(CASES.filter((kind) => !kind.endsWith('.read')))('%s', (kind) => {
   it('reaches the same end when killed before and after any of its changes', async () => {
     const { places, otherwise } = await lane.killEverywhere(kind, 'change', 1)
     expect(otherwise).toEqual([])
-    // Before and after each change: every other step makes two at least.
+    // Each change has two crash points, and all other steps make at least two changes.
     expect(places).toBeGreaterThanOrEqual(ONE_CHANGE.has(kind) ? 2 : 4)
   })
 })

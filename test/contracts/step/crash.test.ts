@@ -6,7 +6,7 @@ import { CASES, orderOf } from './step-case.ts'
 
 const lane = createCrashLane()
 
-// All places are those of the slow lane.
+// These tests sample the crash points. crash.slow.test.ts covers all of them.
 describe.each(CASES)('%s', (kind) => {
   it(
     'reaches the same end when killed around every fifth append of its journal',

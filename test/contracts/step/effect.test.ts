@@ -9,7 +9,7 @@ afterEach(() => roots.splice(0).forEach(dropRoot))
 
 type Observed = { readonly facts: Readonly<Record<string, unknown>> }
 
-/** What is observed, in the form that rules read. */
+/** Reads the host's facts in the form that planner rules use. */
 const observe = async (root: string): Promise<Observed> => {
   const { facts } = await readFacts({
     host: hostOf(root),
@@ -34,7 +34,7 @@ const viewOf = ({ facts }: Observed): View => {
   return { cluster: 'home', hosts: { [HOST]: host }, facts: {} } as View
 }
 
-/** True where all that is predicted is so; what is observed may say more. */
+/** True if every predicted value matches. The observed value may have more fields. */
 const isWithin = (wanted: unknown, got: unknown): boolean => {
   if (typeof wanted !== 'object' || wanted === null) return wanted === got
   if (typeof got !== 'object' || got === null) return false
@@ -44,7 +44,7 @@ const isWithin = (wanted: unknown, got: unknown): boolean => {
   )
 }
 
-/** A snapshot that is deleted is predicted by its absence. */
+/** Counts keys, because a deleted snapshot is predicted only by its absence. */
 const sizeOf = (record: unknown): number => Object.keys(record ?? {}).length
 
 const includes = ({ facts }: Observed, patch: ViewPatch): boolean => {

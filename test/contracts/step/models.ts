@@ -4,8 +4,8 @@ import { copyHost, stage } from './carry-out.ts'
 import { dropRoot, newRoot, type StepCase } from './step-case.ts'
 
 /**
- * Gives hosts on which a case comes next; each one is staged once and then copied, and all are removed after
- * the tests.
+ * Returns a factory for hosts that are prepared for a case. Each case is prepared once and then copied, and
+ * all hosts are removed after the tests.
  */
 export const createModels = (): ((kind: StepCase) => Promise<string>) => {
   const models = new Map<StepCase, string>()

@@ -47,12 +47,12 @@ const CHART = new TextEncoder().encode('chart')
 const RULESET = EXAMPLE_RULESET
 const MEMBERS = { nodes: [...RULESET.nodes.slice(1), '10.0.0.13', 'fd00::13'], servers: RULESET.servers }
 const sha = (bytes: Uint8Array): string => createHash('sha256').update(bytes).digest('hex')
-/** The bytes of an older snapshot that is on the hosts of steps that need one. */
+/** The content of a pre-existing snapshot, for steps that need one. */
 const OLDER = new TextEncoder().encode('an older snapshot')
 
 const MANIFEST = writeManifest({ charts: [], pods: ['default/web-'] }, 'kind: Deployment\n')
 
-/** Secrets that orders of these cases carry. */
+/** The secrets that the orders of these cases carry. */
 export const SECRETS = {
   'server-token': 'server-token-of-the-case',
   'agent-token': 'agent-token-of-the-case',
@@ -74,7 +74,7 @@ const OLDER_SNAPSHOT: Snapshot = {
   token: sha(new TextEncoder().encode(`${SECRETS['server-token']}\n`)).slice(0, 12),
 }
 
-/** Params of one sensible order of each kind, for a host that becomes a server. */
+/** Typical parameters for each step kind, for a host that becomes a server. */
 export const PARAMS: { readonly [K in StepKind]: StepParams<K> } = {
   'binary.install': {
     version: VERSION,
@@ -171,8 +171,8 @@ export const PARAMS: { readonly [K in StepKind]: StepParams<K> } = {
 }
 
 /**
- * A case of the suite: a kind of step, or one that does something else where the datastore of the cluster is
- * etcd, or with other params.
+ * A case in the step contract suite: a step kind, or a variant that behaves differently with etcd or with
+ * other parameters.
  */
 export type StepCase =
   | StepKind
@@ -191,18 +191,16 @@ const MORE_PARAMS: { readonly [C in Exclude<StepCase, StepKind>]: object } = {
   'vip.set for none': { cluster: CLUSTER, vip: null },
 }
 
-/** All cases. */
 export const CASES: readonly StepCase[] = [
   ...(Object.keys(STEPS) as StepKind[]),
   ...(Object.keys(MORE_PARAMS) as Exclude<StepCase, StepKind>[]),
 ]
 
-/** The kind of a case. */
 export const kindOf = (of: StepCase): StepKind => of.replace(/ (?:on|for) .*$/, '') as StepKind
 
 const RUNNING = ['binary.install', 'k3s.config', 'k3s.start'] as const
 
-/** Steps that come before a kind on a host. */
+/** The steps that must run on a host before each step kind. */
 const BEFORE: { readonly [K in StepKind]: readonly StepKind[] } = {
   'binary.install': [],
   'sysctl.set': [],
@@ -242,19 +240,19 @@ const BEFORE: { readonly [K in StepKind]: readonly StepKind[] } = {
   'firewall.replace': ['firewall.stage', 'firewall.commit'],
 }
 
-/** Steps that come before a case on a host. */
+/** Returns the steps that must run on a host before a case. */
 export const stepsBefore = (of: StepCase): readonly StepKind[] => {
   if (of === 'k3s.start for new certificates') return RUNNING
   return of.startsWith('vip.set for ') ? [...BEFORE['vip.set'], 'vip.set'] : BEFORE[kindOf(of)]
 }
 
-/** The member of the server that `etcd.promote` is about. */
+/** The etcd member that the `etcd.promote` case promotes. */
 export const JOINER = { id: '14335973555231798580', name: 'two-f4edddc2', ip: '10.0.0.12' } as const
 
 const ANSWER_TO = toText(generateSealPair().publicKey)
 const LETTERS = 'abcdefghijklmnopqrstuvwxyz234567'
 
-/** An order of a case; `place` tells orders apart. */
+/** Builds the order for a case. Pass a different `index` to get another order ID. */
 export const orderOf = (of: StepCase, place = 0): TypedOrder =>
   ({
     id: OrderIdSchema.parse(
@@ -279,7 +277,7 @@ export const orderOf = (of: StepCase, place = 0): TypedOrder =>
     answerTo: ANSWER_TO,
   }) as TypedOrder
 
-/** What the release origin has. */
+/** Returns the bytes served at a download URL, or null if the URL is unknown. */
 export const origin = (url: string): Uint8Array | null => {
   if (url.endsWith('/v1.36.2%2Bk3s1/k3s')) return fakeBinary(VERSION)
   if (url.endsWith('/snapshots/copies/home/older/file')) return OLDER
@@ -288,10 +286,12 @@ export const origin = (url: string): Uint8Array | null => {
   return url.endsWith('.tar.zst') ? IMAGE : null
 }
 
-/** Processes are killed here, no power is cut: files in memory show the same and need no disk. */
+/** Use tmpfs if possible. These tests kill processes but never cut power, so a real disk adds nothing. */
 const folder = (): string => (existsSync('/dev/shm') ? '/dev/shm' : tmpdir())
 
-/** A new host in a temporary folder, with what a fresh system and a running agent have. */
+/**
+ * Creates a fake host in a temporary directory, with the files of a fresh system that runs the Drover agent.
+ */
 export const newRoot = (): string => {
   const root = join(mkdtempSync(join(folder(), 'drover-step-')), 'root')
   for (const folder of [
@@ -321,7 +321,7 @@ export const newRoot = (): string => {
   return root
 }
 
-/** The same steps where the datastore of the cluster is etcd. */
+/** Parameter overrides for clusters whose datastore is etcd. */
 const ON_ETCD: { readonly [K in 'k3s.config' | 'k3s.start']: StepParams<K> } = {
   'k3s.config': { ...PARAMS['k3s.config'], config: { ...PARAMS['k3s.config'].config, 'cluster-init': true } },
   'k3s.start': { ...PARAMS['k3s.start'], datastore: 'etcd' },
@@ -335,13 +335,13 @@ const NEEDS_ETCD: ReadonlySet<StepCase> = new Set([
   'snapshot.take on etcd',
 ])
 
-/** An order of a step that comes before a case. */
+/** Builds the order for a step that must run before a case. */
 export const orderBefore = (before: StepKind, of: StepCase): TypedOrder =>
   NEEDS_ETCD.has(of) && (before === 'k3s.config' || before === 'k3s.start')
     ? ({ ...orderOf(before), params: ON_ETCD[before] } as TypedOrder)
     : orderOf(before)
 
-/** The snapshots that were taken long ago, by the step that needs them. */
+/** Pre-existing snapshots, keyed by the step that needs them. */
 const OLDER_OF: Partial<Record<StepKind, readonly string[]>> = {
   'snapshot.delete': ['older'],
   'snapshot.copy': ['older'],
@@ -349,7 +349,7 @@ const OLDER_OF: Partial<Record<StepKind, readonly string[]>> = {
   'snapshot.tidy': ['before-v1.35.1-k3s1-1', 'before-v1.36.1-k3s1-1'],
 }
 
-/** What others do on the host, or beside it. */
+/** Setup done by something other than a Drover step, on the host or elsewhere in the cluster. */
 const OTHERS: Partial<Record<StepKind, (root: string) => void>> = {
   'etcd.promote': (root) => joinEtcd(root, JOINER),
   'k3s.adopt': putOthersK3s,
@@ -358,12 +358,12 @@ const OTHERS: Partial<Record<StepKind, (root: string) => void>> = {
   'tokens.read': putOwnTokens,
 }
 
-/** Steps that are about a Node that is there. */
+/** Steps that need an existing Node. */
 const HAVE_NODE: ReadonlySet<StepKind> = new Set(['node.drain', 'node.delete', 'node.label'])
 
 /**
- * Puts what no step of the catalogue leaves on a host: snapshots that were taken before, data that restores
- * set aside, and a server that joins.
+ * Creates preconditions that no step produces: older snapshots, rollback copies from restores, and a joining
+ * server.
  */
 export const putOlder = (root: string, kind: StepKind): void => {
   OTHERS[kind]?.(root)
@@ -394,9 +394,9 @@ const putSnapshot = (root: string, name: string): void => {
   writeFileSync(`${folder}/meta.json`, `${JSON.stringify({ ...OLDER_SNAPSHOT, name })}\n`, { mode: 0o600 })
 }
 
-/** The host of a folder. */
+/** Returns the fake host rooted at a directory. */
 export const hostOf = (root: string, answer?: FakeHostOptions['answer']): HostWriter =>
   createFakeHost({ root, origin, ...(answer === undefined ? {} : { answer }) })
 
-/** Removes a host's folder and what lies beside it. */
+/** Removes a fake host's root directory and the files next to it. */
 export const dropRoot = (root: string): void => rmSync(join(root, '..'), { recursive: true, force: true })

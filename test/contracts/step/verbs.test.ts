@@ -32,15 +32,15 @@ const contextOf = (kind: StepCase): StepContext<StepKind> => {
   }
 }
 
-/** What the inventory would say of a host as it is now. */
+/** Returns the traces of an unmanaged k3s that the inventory would report for the host now. */
 const foreignOn = (root: string): readonly string[] => {
   const there = (path: string): boolean => existsSync(`${root}${path}`)
   return foreignK3s(new Set(K3S_TRACES.filter(there)), [DROVER.installed, DROVER.claim].some(there))
 }
 
 /**
- * Runs a step while its `at`-th change fails, before or after it has happened; resolves with how often it
- * changed anything.
+ * Runs a step and makes its `at`-th change fail, before or after the change takes effect. Also returns the
+ * number of changes attempted.
  */
 const failing = async (
   root: string,
@@ -64,7 +64,9 @@ const failing = async (
   return { end: await carryOut({ root, order: orderOf(kind), host, hook }), changes: changes.length }
 }
 
-/** What an undone host looks like, or how the step ends when it is ordered anew where nothing can be undone. */
+/**
+ * Returns the host's state after the undo. For a step without undo, returns the result of running it again.
+ */
 const afterFailure = async (root: string, kind: StepCase): Promise<unknown> =>
   typeof moduleOf(kindOf(kind)).undo === 'function'
     ? pictureOf(root)
@@ -89,7 +91,7 @@ describe.each(CASES)('%s', (kind) => {
     expect({ picture: pictureOf(root, true), ledger: ledgerOf(root) }).toEqual(once)
   })
 
-  // What is taken over is somebody else's to begin with, and what is released is in the end.
+  // k3s is legitimately unmanaged before adoption and after release.
   it.skipIf(kind === 'k3s.adopt' || kind === 'k3s.release')(
     'is not taken for a k3s of somebody else between any two changes, nor while it is undone',
     { timeout: 120_000 },
@@ -112,7 +114,7 @@ describe.each(CASES)('%s', (kind) => {
         const root = await fresh(kind)
         const wanted = typeof moduleOf(kindOf(kind)).undo === 'function' ? pictureOf(root) : 'DONE'
         const { end } = await failing(root, kind, { at, after })
-        if (end.type === 'DONE') continue // a failure that the step gets over, such as that of a clean-up
+        if (end.type === 'DONE') continue // The step tolerates this failure, for example in a cleanup.
         expect({ at, after, end: end.type, left: await afterFailure(root, kind) }).toEqual({
           at,
           after,

@@ -35,7 +35,7 @@ it('the agent reports its capability without a field that the coordinator of 331
   expect(Object.keys(hello).toSorted()).toEqual([...Object.keys(plainFacts), 'takes'].toSorted())
 })
 
-/** The capability that the table asks for one parameter of a step. */
+/** The capability level that STEP_CAPABILITIES requires for one parameter of a step. */
 const minimumOf = (kind: StepKind, path: string): number => {
   const { min, required, optional } = STEP_CAPABILITIES[kind]
   const own = Object.entries({ ...required, ...optional }).filter(([name]) =>

@@ -17,8 +17,8 @@ import { publicHalf } from '../../kit/wire/identity.ts'
 
 const folder = new URL('../../fixtures/wire/v1/', import.meta.url)
 const made = makeGoldens()
-// With DROVER_UPDATE_GOLDENS=1 the files are written anew; a change of version 1 is a change of what is
-// deployed.
+// DROVER_UPDATE_GOLDENS=1 rewrites the golden files. Version 1 is deployed, so any difference affects
+// existing installations.
 if (process.env['DROVER_UPDATE_GOLDENS'] === '1') {
   for (const [name, golden] of Object.entries(made))
     writeFileSync(new URL(`${name}.json`, folder), `${JSON.stringify(golden, null, 2)}\n`)

@@ -9,7 +9,7 @@ import { linkHost } from '../../kit/wire/linked-host.ts'
 import { greetRaw, note, openRawSession, type RawSession } from '../../kit/wire/raw-session.ts'
 import { openRaw, rawFrame } from '../../kit/wire/raw-socket.ts'
 
-// Real sockets on a machine that may be busy: the limit is there to end a hang, not to measure.
+// These tests use real sockets on a possibly busy machine. The timeout only guards against hangs.
 vi.setConfig({ testTimeout: 60_000, hookTimeout: 60_000 })
 
 const roomy = {
@@ -28,10 +28,7 @@ afterAll(async () => {
   await coordinator.stop()
 })
 
-/**
- * What every hostile input must leave as it was: nothing done, nothing said back, and the good peer as
- * before.
- */
+/** Asserts that the invalid input reached no handler and that the well-behaved peer is still connected. */
 const expectUnharmed = async (): Promise<void> => {
   expect(coordinator.received.filter((message) => message.nodeId !== good.host.nodeId)).toEqual([])
   expect(good.states.filter((state) => state.kind === 'open')).toHaveLength(1)
@@ -46,7 +43,7 @@ const at =
     return changed
   }
 
-/** A frame of any header and body bytes, rightly signed as the first of this session. */
+/** Builds a correctly signed first frame of the session from arbitrary header and body bytes. */
 const signedFrame = (
   session: RawSession,
   header: Uint8Array | string,

@@ -6,7 +6,7 @@ import { linkHost } from '../../kit/wire/linked-host.ts'
 import { openRawSession, note } from '../../kit/wire/raw-session.ts'
 import { openRaw, rawFrame, upgradeRequest } from '../../kit/wire/raw-socket.ts'
 
-// Real sockets on a machine that may be busy: the limit is there to end a hang, not to measure.
+// These tests use real sockets on a possibly busy machine. The timeout only guards against hangs.
 vi.setConfig({ testTimeout: 60_000, hookTimeout: 60_000 })
 
 const coordinator = await startCoordinator({
@@ -31,7 +31,7 @@ const expectUnharmed = async (): Promise<void> => {
   await good.link.send('note', 'still here', { ack: true })
 }
 
-/** What is sent into an open session, and the code that the WebSocket layer answers with. */
+/** Invalid bytes to send into an open session, with the expected WebSocket close codes. */
 const BROKEN: readonly (readonly [name: string, bytes: Uint8Array, codes: readonly number[]])[] = [
   ['26 a frame of 524,289 bytes', rawFrame(new Uint8Array(524_289)), [1009]],
   ['26 a head that claims 2^63-1 bytes', rawFrame(new Uint8Array(1), { claims: 2n ** 63n - 1n }), [1009]],
@@ -98,7 +98,8 @@ describe('below the frames', () => {
     session.raw.write(
       Buffer.concat(Array.from({ length: 1_000 }, () => rawFrame(new Uint8Array(), { opcode: 9 }))),
     )
-    // More pings than pongs can be queued end the connection at once; fewer run into the host's rate.
+    // The connection ends immediately if the pong queue overflows. Otherwise the pings hit the per-host rate
+    // limit.
     expect([1006, 1008, 4429]).toContain(await session.raw.closed)
     await expectUnharmed()
   })
@@ -117,7 +118,7 @@ const first =
   (line: string) =>
   (lines: string[]): string[] => [line, ...lines.slice(1)]
 
-/** Broken upgrade requests with the status that answers them. */
+/** Invalid upgrade requests, with the expected HTTP status. */
 const UPGRADES: readonly (readonly [name: string, change: (lines: string[]) => string[], status: number])[] =
   [
     ['with an Origin', (lines) => [...lines, 'Origin: https://evil.example'], 403],

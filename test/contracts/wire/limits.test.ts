@@ -5,7 +5,7 @@ import { greetRaw, note, openRawSession } from '../../kit/wire/raw-session.ts'
 import { openRaw, rawFrame } from '../../kit/wire/raw-socket.ts'
 import { createRunning } from '../../kit/wire/running.ts'
 
-// Real sockets on a machine that may be busy: the limit is there to end a hang, not to measure.
+// These tests use real sockets on a possibly busy machine. The timeout only guards against hangs.
 vi.setConfig({ testTimeout: 60_000, hookTimeout: 60_000 })
 
 const running = createRunning()

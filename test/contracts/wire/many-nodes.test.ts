@@ -43,8 +43,8 @@ const BARE = { value: { facts: BARE_TOLD, cluster: null }, seenAt: 0 }
 const COLUMNS = ['Name', 'Status', 'Roles', 'Age', 'Version', 'Internal-IP'].map((name) => ({ name }))
 
 /**
- * A real API over TLS in front of a real agent, whose messages travel over the real wire into a real
- * coordinator's intake.
+ * A real agent reads an API server over TLS and reports over the real wire protocol to a real coordinator's
+ * session handlers.
  */
 describe('a server whose API shows 1,200 nodes with the longest names', () => {
   let folder: string
@@ -148,7 +148,7 @@ describe('a server whose API shows 1,200 nodes with the longest names', () => {
       }),
     )
   }
-  /** One cluster of the agent's own host and 1,200 more that are called as the nodes are. */
+  /** Creates one cluster with the agent's host and 1,200 more hosts that are named after the nodes. */
   const startCoordinator = async (): Promise<void> => {
     coordinator = await startTestCoordinator()
     const { world } = coordinator.context
@@ -170,7 +170,10 @@ describe('a server whose API shows 1,200 nodes with the longest names', () => {
       clusters: [{ name: 'home', settled: { roles, node: {} } } as never],
     })
   }
-  /** What the hub took in goes into the coordinator's intake, under the session that brought it. */
+  /**
+   * Forwards the messages that the hub received to the coordinator's handlers, with the session they arrived
+   * on.
+   */
   const forward = (): void => {
     half.onOpen.call = (opened) => void (session = opened)
     half.onMessage.store = async ({ t, body }) => {

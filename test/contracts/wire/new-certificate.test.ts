@@ -60,7 +60,10 @@ const newToken = async (): Promise<Token> => {
   return token
 }
 
-/** A host by its name with what it keeps, so that it can be away for a while. */
+/**
+ * Returns a function that connects the named host. Its state persists between calls, so it can go offline and
+ * return.
+ */
 const hostOf = (name: string, pin: string) => {
   const host = makeHost({ hostname: name, takes: [capabilityEntry(1)] })
   const store: TestStore = { token: null, accepted: null, writes: 0 }

@@ -25,7 +25,7 @@ import { rawFrame } from '../../kit/wire/raw-socket.ts'
 import { makeRegistry } from '../../kit/wire/decide.ts'
 import { startImpostor, startListener, type Rogue } from '../../kit/wire/rogue.ts'
 
-// Real sockets on a machine that may be busy: the limit is there to end a hang, not to measure.
+// These tests use real sockets on a possibly busy machine. The timeout only guards against hangs.
 vi.setConfig({ testTimeout: 60_000, hookTimeout: 60_000 })
 
 const certificate = await makeCertificate({ names: ['127.0.0.1'] })
@@ -57,10 +57,7 @@ const hostAt = (url: string, options: Partial<LinkedHostOptions> = {}): LinkedHo
 const firstWait = async (linked: LinkedHost): Promise<LinkState> =>
   eventually('waiting', () => linked.states.find((state) => state.kind === 'waiting'))
 
-/**
- * An impostor that answers HELLO with whatever `answer` makes of the transcript, signed with the key that it
- * is given.
- */
+/** An impostor that presents `key` in its challenge and replies to HELLO with the result of `answer`. */
 const answering =
   (key: SigningKey, answer: (socket: WebSocket, transcript: Uint8Array, nodePub: Uint8Array) => Uint8Array) =>
   (socket: WebSocket): void => {
@@ -262,5 +259,5 @@ describe('an open session closes on', () => {
   )
 })
 
-/** The connection below a server's WebSocket, to write what ws itself never would. */
+/** Returns the socket underneath a server-side WebSocket, to write frames that `ws` would never send. */
 const rawSocketOf = (socket: WebSocket): Socket => (socket as unknown as { _socket: Socket })._socket

@@ -6,7 +6,7 @@ import { openRawSession, note } from '../../kit/wire/raw-session.ts'
 import { createRunning } from '../../kit/wire/running.ts'
 import { LinkClosed } from '../../../packages/agent/src/link/index.ts'
 
-// Real sockets on a machine that may be busy: the limit is there to end a hang, not to measure.
+// These tests use real sockets on a possibly busy machine. The timeout only guards against hangs.
 vi.setConfig({ testTimeout: 60_000, hookTimeout: 60_000 })
 
 const running = createRunning()
@@ -127,7 +127,7 @@ describe('a quiet host', () => {
   it('that was closed by the coordinator is not heard any more', async () => {
     const coordinator = await running.coordinator(quietWithin(3_600_000))
     const session = await openRawSession(coordinator)
-    // Eight frames are not made to wait: they open the session, the ninth waits.
+    // The first eight frames are read immediately and open the session. The ninth waits for the next batch.
     for (let frame = 1; frame <= 9; frame += 1) session.send(session.channel.seal(note(frame)))
     await eventually('open', () => coordinator.received.length === 8)
     coordinator.hub.close(session.host.nodeId, 4500)

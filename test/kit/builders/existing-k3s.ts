@@ -1,6 +1,6 @@
 import type { ExistingK3s } from '@drover/protocol'
 
-/** The k3s of somebody's cluster: the server `one`, on SQLite, as its host tells of it. */
+/** The report of an unmanaged k3s server named `one` that uses SQLite. */
 export const existingServer: ExistingK3s = {
   role: 'server',
   version: 'v1.36.2+k3s1',
@@ -14,7 +14,7 @@ export const existingServer: ExistingK3s = {
   managers: [],
 }
 
-/** Its agent `two`. */
+/** The report of an unmanaged k3s agent named `two` that belongs to `existingServer`. */
 export const existingAgent: ExistingK3s = {
   role: 'agent',
   version: 'v1.36.2+k3s1',

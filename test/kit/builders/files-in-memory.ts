@@ -1,6 +1,6 @@
 import type { FileSource } from '../../../packages/agent/src/core/k3s/settings/startup.ts'
 
-/** A host's files, from their texts by path. */
+/** Builds an in-memory `FileSource` from a map of paths to contents. */
 export const filesInMemory = (files: Readonly<Record<string, string>>): FileSource => ({
   text: async (path) => files[path] ?? '',
   list: async (folder) =>

@@ -1,6 +1,7 @@
 /**
- * A pod on a Node that something owns (`owner` is the uid of the namespace's `kube-root-ca.crt`), so that a
- * drain evicts it, with data in an emptyDir; and a budget that wants it to stay. As a List for kubectl.
+ * Builds a kubectl List with a pod that has emptyDir data, and a PodDisruptionBudget that blocks its
+ * eviction. The pod needs an owner for a drain to evict it, so `owner` is the UID of the namespace's
+ * `kube-root-ca.crt`.
  */
 export const guardedPod = (node: string, owner: string): string => {
   const pod = {

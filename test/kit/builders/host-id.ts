@@ -2,7 +2,7 @@ import { type HostId, HostIdSchema } from '@drover/protocol'
 
 const LETTERS = 'abcdefghijklmnopqrstuvwxyz234567'
 
-/** A steady host id for a name: `h-` and sixteen letters mixed from it. */
+/** Derives a deterministic host ID from a name: `h-` and sixteen characters. */
 export const hostIdOf = (name: string): HostId => {
   let state = 2_166_136_261
   const letters = Array.from({ length: 16 }, (_, index) => {

@@ -10,7 +10,7 @@ import {
   type Time,
 } from '@drover/protocol'
 
-/** A machine that can be anything: 4 CPUs, 8 GB, a quick disk, one NIC with the default route. */
+/** A machine that qualifies for any role: 4 CPUs, 8 GB, a fast disk, and one NIC with the default route. */
 export const MEASURED: Measured = {
   cpus: 4,
   memoryMb: 8192,
@@ -41,10 +41,10 @@ const HEARD: HeardFacts = {
   pinned: true,
 }
 
-/** A host on which nothing of k3s is. */
+/** The facts of a host without k3s. */
 export const BARE: HostFacts = { ...OWN, ...HEARD }
 
-/** What a built host differs in from a bare one on 10.0.0.11. */
+/** Overrides for `buildHost`, whose default is a host without k3s at 10.0.0.11. */
 export type HostPatch = {
   readonly name: string
   readonly now?: Time
@@ -60,7 +60,7 @@ export type HostPatch = {
   readonly facts?: Partial<HostFacts>
 }
 
-/** A host as rules see it, all facts seen at `now` (default 0). */
+/** Builds a host as planner rules see it, with all facts observed at `now` (default 0). */
 export const buildHost = (patch: HostPatch): HostView => {
   const {
     name,

@@ -1,6 +1,6 @@
 const HEAD = 'apiVersion: v1\nkind: ConfigMap\nmetadata: { name: a }\ndata:'
 
-/** `head`, then as many pieces as fit into `size` characters, then `tail`. */
+/** Returns `head`, as many pieces as fit into `size` characters, and `tail`. */
 const fill = (size: number, [head, tail = '']: readonly string[], piece: (n: string) => string): string => {
   let text = head ?? ''
   for (let n = 0; ; n += 1) {
@@ -38,7 +38,7 @@ const service = (n: string): string =>
 
 const keys = (size: number, tail = ''): string => fill(size, [`${HEAD}\n`, tail], (n) => ` k${n}: v\n`)
 
-/** Valid manifests of about `size` characters, by their shape. */
+/** Generators of valid manifests of about `size` characters, keyed by shape. */
 export const LARGE_MANIFESTS: Readonly<Record<string, (size: number) => string>> = {
   'a large CRD': (size) => fill(size, [CRD], property),
   'many keys': keys,
@@ -48,7 +48,7 @@ export const LARGE_MANIFESTS: Readonly<Record<string, (size: number) => string>>
   'a long scalar': (size) => fill(size, [`${HEAD}\n a: |\n`], (n) => `  line ${n}\n`),
 }
 
-/** The same for manifests that are refused. */
+/** Generators of invalid manifests of about `size` characters, keyed by defect. */
 export const LARGE_BAD_MANIFESTS: Readonly<Record<string, (size: number) => string>> = {
   'a duplicate last key': (size) => keys(size, ' k00000: v\n'),
   'a syntax error at the end': (size) => keys(size, ' k: [\n'),

@@ -1,9 +1,9 @@
 import type { Live, LiveCluster, LiveHost } from '@drover/protocol'
 
-/** When the pictures of tests are made: 07:12 UTC. */
+/** The timestamp of test overviews: 07:12 UTC. */
 export const NOON = Date.UTC(2026, 11, 14, 7, 12)
 
-/** An idle agent of `home`. */
+/** Builds an idle k3s agent of cluster `home`. */
 export const liveHost = (name: string, patch: Partial<LiveHost> = {}): LiveHost => ({
   name,
   state: 'active',
@@ -36,11 +36,11 @@ export const liveHost = (name: string, patch: Partial<LiveHost> = {}): LiveHost 
   ...patch,
 })
 
-/** A voter of `home`. */
+/** Builds a server of cluster `home` that is an etcd voter. */
 export const liveServer = (name: string, patch: Partial<LiveHost> = {}): LiveHost =>
   liveHost(name, { role: 'server', member: 'voter', others: { node: 'ready', reached: true }, ...patch })
 
-/** `home` with three servers that vote, and a snapshot of an hour ago. */
+/** Builds cluster `home` with three etcd voters and a one-hour-old snapshot. */
 export const liveCluster = (patch: Partial<LiveCluster> = {}): LiveCluster => ({
   name: 'home',
   datastore: 'etcd',
@@ -57,7 +57,10 @@ export const liveCluster = (patch: Partial<LiveCluster> = {}): LiveCluster => ({
   ...patch,
 })
 
-/** A picture of `home` with the servers s1 to s3; these hosts are there too, or instead. */
+/**
+ * Builds an overview of cluster `home` with servers s1 to s3. `hosts` are added, or replace a server of the
+ * same name.
+ */
 export const buildLive = (cluster: Partial<LiveCluster> = {}, hosts: readonly LiveHost[] = []): Live => ({
   seq: 1,
   at: NOON,

@@ -39,14 +39,14 @@ const givenTo = (input: PlanInput, id: HostId): readonly string[] => {
   return [...labels, ...taints.toSorted()]
 }
 
-/** The first server has the shared address, where there is one. */
+/** The first server holds the virtual IP, if the spec has one. */
 const keptVip = (input: PlanInput, of: { readonly id: HostId; readonly role: Role }): HostFacts['vip'] => ({
   ...BARE_FACTS.vip,
   text: vipText(wantedVip(input, of)),
   holds: of.id === input.settled.seed && input.spec.vip !== undefined,
 })
 
-/** The facts of a host on which everything is as the plan wants it: running and Ready. */
+/** The facts of a host that matches the desired state: k3s is running and the Node is Ready. */
 export const settledFacts = (input: PlanInput, id: HostId): HostFacts => {
   const role = input.settled.roles[id] ?? 'agent'
   const { incarnation, seed, artifacts } = input.settled
@@ -75,7 +75,7 @@ export const settledFacts = (input: PlanInput, id: HostId): HostFacts => {
   }
 }
 
-/** The facts of a server that is prepared, and whose k3s has never run. */
+/** The facts of a server that is installed and configured, but whose k3s has never run. */
 export const preparedFacts = (input: PlanInput, id: HostId): HostFacts => ({
   ...settledFacts(input, id),
   k3s: { role: 'server', state: 'stopped', wasActive: false, current: false, incarnation: 1 },
@@ -84,7 +84,7 @@ export const preparedFacts = (input: PlanInput, id: HostId): HostFacts => ({
   node: 'absent',
 })
 
-/** The input with some hosts offline since the beginning of time. */
+/** Returns the planner input with the given hosts offline since time 0. */
 export const withOffline = (input: PlanInput, ...ids: readonly HostId[]): PlanInput => {
   const hosts = Object.fromEntries(
     Object.entries(input.view.hosts).map(([key, host]): [string, HostView] => [
@@ -95,14 +95,14 @@ export const withOffline = (input: PlanInput, ...ids: readonly HostId[]): PlanIn
   return { ...input, view: { ...input.view, hosts } }
 }
 
-/** The input with another capability of one host's Drover agent. */
+/** Returns the planner input with a different capability level for one host's Drover agent. */
 export const withCapability = (input: PlanInput, id: HostId, capability: number): PlanInput => {
   const host = input.view.hosts[id]
   if (host === undefined) throw new Error(`there is no host ${id}`)
   return { ...input, view: { ...input.view, hosts: { ...input.view.hosts, [id]: { ...host, capability } } } }
 }
 
-/** The input with some facts of some hosts replaced, seen now. */
+/** Returns the planner input with the given host facts overridden and marked as observed now. */
 export const withFacts = (
   input: PlanInput,
   facts: Readonly<Record<HostId, Partial<HostFacts>>>,
@@ -136,7 +136,7 @@ const settleOnce = (input: PlanInput): PlanInput =>
   )
 
 /**
- * The input of a cluster that is as it should be; what a host is told depends on who votes, so it is settled
- * twice.
+ * Returns the planner input of a fully converged cluster. It takes two passes, because a host's config
+ * depends on which servers are voters.
  */
 export const settledInput = (input: PlanInput): PlanInput => settleOnce(settleOnce(input))

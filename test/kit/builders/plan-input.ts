@@ -3,32 +3,34 @@ import { settle, type SettleResult } from '../../../packages/coordinator/src/cor
 import { hostIdOf } from './host-id.ts'
 import { buildSpec } from './spec.ts'
 
-/** What a built input is made from; hosts bring their own facts. */
+/** Options for `buildPlannerInput`. Facts are set on the hosts. */
 export type InputPatch = {
   readonly hosts: readonly HostView[]
   readonly spec?: ClusterSpec
   readonly now?: Time
   readonly requests?: readonly Request[]
   readonly previous?: Settled | null
-  /** The spec that was approved before. */
+  /** The previously approved spec. */
   readonly approved?: ClusterSpec
   readonly incarnation?: number
 }
 
-/** Hashes for both architectures. */
+/** k3s binary hashes for both architectures. */
 export const ARTIFACTS: Settled['artifacts'] = {
   amd64: { binary: 'a'.repeat(64), images: [] },
   arm64: { binary: 'b'.repeat(64), images: [] },
 }
 
-/** A view of the hosts given, by the id of each one's name. */
+/** Builds a cluster view of the given hosts, keyed by the ID derived from each name. */
 export const buildView = (cluster: string, hosts: readonly HostView[]): View => ({
   cluster,
   hosts: Object.fromEntries(hosts.map((host) => [hostIdOf(host.name), host])),
   facts: {},
 })
 
-/** Settles the hosts given and gives the planner's input with what settling found. */
+/**
+ * Resolves the config for the given hosts, and returns the planner input together with the resolver's result.
+ */
 export const buildInput = (patch: InputPatch): SettleResult & { readonly input: PlanInput } => {
   const { hosts, spec = buildSpec(), now = 0, requests = [], previous = null, incarnation = 1 } = patch
   const base = { now, spec, view: buildView(spec.cluster, hosts), requests, open: [], waiting: {} }

@@ -1,4 +1,4 @@
-/** Numbers in [0, 1) that are the same for the same seed (xorshift32). */
+/** Returns a deterministic generator of numbers in [0, 1) (xorshift32). */
 export const randomFrom = (seed: number): (() => number) => {
   let state = (seed * 2_654_435_761 + 1) >>> 0 || 1
   return () => {

@@ -6,7 +6,7 @@ import {
   REQUESTS,
 } from '@drover/protocol'
 
-/** What each kind holds where a test says nothing else. */
+/** Default parameters for each request kind. */
 const EXAMPLES: { readonly [K in RequestKind]: object } = {
   kubeconfig: { sealTo: `${'A'.repeat(42)}E` },
   'delete-cluster': {},
@@ -16,7 +16,9 @@ const EXAMPLES: { readonly [K in RequestKind]: object } = {
   rotate: { what: 'certificates', revision: 1 },
 }
 
-/** A request of somebody, open since 0; `id`: one letter. */
+/**
+ * Builds an open request that was created at time 0. `id` is one letter, which is repeated to form the ID.
+ */
 export const buildRequest = <K extends RequestKind>(
   kind: K,
   params: Partial<RequestParams<K>> = {},

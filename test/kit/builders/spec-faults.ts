@@ -1,6 +1,5 @@
 import { parseSpec } from '../../../packages/coordinator/src/core/spec/parse-spec.ts'
 
-/** A spec without fault. */
 export const GOOD = `cluster: prod
 k3s: { version: v1.36.2+k3s1, origin: release }
 datastore: sqlite
@@ -11,14 +10,14 @@ apiEndpoint: 10.0.0.11
 options: { disable: [traefik] }
 `
 
-/** The faults of a spec, each as `LINE:COLUMN PATH: REASON`. */
+/** Parses a spec and returns its errors as `LINE:COLUMN PATH: REASON`. */
 export const faultsOf = (text: string): readonly string[] =>
   parseSpec(text).faults.map(({ line, column, path, reason }) => `${line}:${column} ${path}: ${reason}`)
 
-/** The good spec with one more line. */
+/** Returns `VALID_SPEC` with one line appended. */
 export const withLine = (line: string): string => `${GOOD}${line}\n`
 
-/** The good spec with another text in the place of one that it holds. */
+/** Returns `VALID_SPEC` with `from` replaced by `to`. Throws if it doesn't contain `from`. */
 export const replaced = (from: string, to: string): string => {
   if (!GOOD.includes(from)) throw new Error(`${from} is not in the spec`)
   return GOOD.replace(from, to)

@@ -1,7 +1,10 @@
 import { type ClusterSpec, ClusterSpecSchema } from '@drover/protocol'
 import type * as z from 'zod'
 
-/** The spec of cluster `home`: one server called one, agents by role=worker; `patch` replaces whole fields. */
+/**
+ * Builds the spec of cluster `home`, with one server named `one` and agents selected by role=worker. `patch`
+ * replaces top-level fields.
+ */
 export const buildSpec = (patch: Partial<z.input<typeof ClusterSpecSchema>> = {}): ClusterSpec =>
   ClusterSpecSchema.parse({
     cluster: 'home',

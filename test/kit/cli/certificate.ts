@@ -1,4 +1,4 @@
 import { type Certificate, makeCertificate } from '../../../packages/coordinator/src/hub/index.ts'
 
-/** A certificate of a coordinator on loopback. */
+/** Creates a coordinator certificate for 127.0.0.1. */
 export const makeTestCertificate = (): Promise<Certificate> => makeCertificate({ names: ['127.0.0.1'] })

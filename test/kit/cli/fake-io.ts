@@ -15,8 +15,8 @@ import { CliError } from '../../../packages/cli/src/cli-error.ts'
 import type { Io } from '../../../packages/cli/src/io.ts'
 
 /**
- * An Io that keeps what is said, answers from a table and asks nobody; `sent` are the requests that a command
- * made.
+ * An `Io` that captures output, serves API responses from a table and never prompts. `sent` lists the
+ * requests that the command made.
  */
 export type FakeIo = Io & {
   readonly said: { out: string; err: string }
@@ -25,26 +25,26 @@ export type FakeIo = Io & {
 }
 
 /**
- * `answers`: "METHOD path" to an answer, a function that gives it, a list of answers one after the other (the
- * last one stays), or an error to throw.
+ * `answers` maps "METHOD path" to a response, a function that returns one, a sequence of responses (the last
+ * repeats), or an error to throw.
  */
 export type FakeIoOptions = {
   readonly answers?: Readonly<Record<string, unknown>>
-  /** What an open answer brings, by its path. */
+  /** The bodies of streaming responses, keyed by path. */
   readonly streams?: Readonly<Record<string, Uint8Array>>
   readonly isTerminal?: boolean
   readonly columns?: number
   readonly rows?: number
   readonly typed?: string | null
   readonly input?: string
-  /** How ports answer that a command dials; open without it. */
+  /** The result of dialling a port. By default every port is open. */
   readonly dial?: Io['dial']
 }
 
-/** A clock that stands at this moment, plus a second for each sleep. */
+/** The fake clock's start time. The clock only advances when a command sleeps. */
 export const NOW = 1_780_000_000_000
 
-/** What the fake profile's token allows, unless a test says otherwise. */
+/** The default permissions of the fake profile's token. */
 export const OWN = {
   id: 'a'.repeat(10),
   name: 'admin',
@@ -56,7 +56,10 @@ export const OWN = {
   revokedAt: null,
 } satisfies Access
 
-/** What tests of something else need not answer: who one is, and the routes that older coordinators lack. */
+/**
+ * Default responses that most tests don't care about: the caller's identity, and the routes that older
+ * coordinators lack.
+ */
 const unasked = (line: string): unknown => {
   if (line === 'GET /api/v1/access/own') return OWN
   if (line === 'GET /api/v1/findings') return []
@@ -65,7 +68,6 @@ const unasked = (line: string): unknown => {
     : undefined
 }
 
-/** Makes one. */
 export const createFakeIo = (options: FakeIoOptions = {}): FakeIo => {
   const said = { out: '', err: '' }
   const sent: string[] = []
@@ -131,5 +133,5 @@ class Sequence {
   }
 }
 
-/** Answers that come one after the other. */
+/** Returns each response in turn on successive calls, and then repeats the last. */
 export const inTurn = (...items: readonly unknown[]): unknown => new Sequence(items)

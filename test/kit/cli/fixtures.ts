@@ -9,7 +9,7 @@ import {
 } from '@drover/protocol'
 import { NOW } from './fake-io.ts'
 
-/** Ids as they come. */
+/** Well-formed IDs for fixtures. */
 export const IDS = {
   run: `run-${'a'.repeat(16)}`,
   forecast: `fc-${'a'.repeat(16)}`,
@@ -88,7 +88,7 @@ const WAIT = {
   since: NOW - 4000,
 } as unknown as RunShown['waits'][number]
 
-/** A run in the middle: one order done, one that works, and a wait. */
+/** A run in progress, with one finished order, one running order and a wait. */
 export const RUN = {
   id: IDS.run,
   cluster: 'home',
@@ -122,7 +122,6 @@ function order(id: string, host: string, more: object): object {
   }
 }
 
-/** The run once it is done. */
 export const DONE: RunShown = {
   ...RUN,
   state: 'done',
@@ -131,7 +130,7 @@ export const DONE: RunShown = {
   orders: RUN.orders.map((one) => ({ ...one, state: 'done' as const, detail: '' })),
 }
 
-/** The run when it asks. */
+/** `SAMPLE_RUN` after repeated step failures, when it needs the operator's attention. */
 export const ASKING: RunShown = {
   ...RUN,
   state: 'asking',
@@ -141,7 +140,7 @@ export const ASKING: RunShown = {
   },
 }
 
-/** The members of three servers' etcd: one leads, one learns, of one nobody knows more. */
+/** Three etcd members: the leader, a learner with no known host, and an unhealthy voter. */
 export const ETCD: EtcdShown = {
   members: [
     {
@@ -249,7 +248,7 @@ const LINE = {
   tolerates: 0,
 }
 
-/** A forecast of one step. */
+/** A plan with one step. */
 export const FORECAST = {
   id: IDS.forecast,
   hash: 'a'.repeat(64),

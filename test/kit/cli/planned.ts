@@ -7,7 +7,10 @@ import { hostIdOf } from '../builders/host-id.ts'
 import { buildInput } from '../builders/plan-input.ts'
 import { IDS } from './fixtures.ts'
 
-/** So many hosts from `node-1` on, of which the first are labelled as servers and the others as workers. */
+/**
+ * Builds hosts named `node-1` onwards. The first `servers` are labelled role=server, and the rest
+ * role=worker.
+ */
 export const buildSite = (
   servers: number,
   agents: number,
@@ -22,7 +25,7 @@ export const buildSite = (
     }),
   )
 
-/** What the real planner foresees for bare hosts and a spec, as the API shows it. */
+/** Runs the real planner on the hosts and spec, and returns the plan as the API would. */
 export const planned = (hosts: readonly HostView[], spec: ClusterSpec): ForecastShown => {
   const { input, runnersUp, findings } = buildInput({ hosts, spec })
   const world = emptyWorld()

@@ -1,16 +1,16 @@
-/** How large a terminal is; 0 where it does not tell. */
+/** A terminal's size. A value of 0 means unknown. */
 export type Size = { readonly columns: number; readonly rows: number }
 
 /**
- * A terminal as far as the CLI uses one: text, new lines that scroll, and the escapes for up, home, and
- * clearing a line or what follows.
+ * Emulates the terminal features that the CLI uses: text, scrolling, and the escape codes for cursor up,
+ * home, clear line and clear screen.
  */
 export type Terminal = {
   readonly columns: number
   readonly rows: number
   readonly out: (text: string) => void
   readonly written: string
-  /** What stands on it, without blank lines at the end. */
+  /** Returns the visible lines, without trailing blank lines. */
   readonly lines: () => readonly string[]
   readonly cursor: () => { readonly row: number; readonly column: number }
   readonly resize: (size: Size) => void
@@ -54,7 +54,6 @@ const obey = (state: State, text: string): void => {
   }
 }
 
-/** An empty terminal of a size. */
 export const createTerminal = (size: Size): Terminal => {
   const state: State = { size, written: '', screen: [], row: 0, column: 0 }
   return {

@@ -2,7 +2,10 @@ import { approveCommand } from './approve-command.ts'
 import type { Command } from './command.ts'
 import { specCommand } from './spec-command.ts'
 
-/** Approves what the spec below the line leads to, without showing it: where the story is what comes after. */
+/**
+ * Plans and approves the spec in the command's body without printing the plan, for scenarios that test what
+ * happens afterwards.
+ */
 export const applyCommand: Command = {
   name: 'apply',
   example: 'apply',

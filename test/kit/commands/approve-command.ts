@@ -3,8 +3,8 @@ import { clusterNamed, nextId } from '../loop-world/world.ts'
 import type { Command } from './command.ts'
 
 /**
- * Approves the forecast that was shown last: hosts are given to the cluster and a run starts; the run before
- * it is superseded.
+ * Approves the most recent plan. This assigns the hosts to the cluster and starts a run, which supersedes the
+ * previous run.
  */
 export const approveCommand: Command = {
   name: 'approve',

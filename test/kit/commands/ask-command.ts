@@ -7,7 +7,7 @@ import { draftFor } from './spec-command.ts'
 
 const SHA256 = 'c'.repeat(64)
 
-/** `from`: `copy` where the host no longer has the snapshot, but the coordinator has a copy. */
+/** `from` is `copy` when the host no longer has the snapshot but the coordinator has a backup. */
 const paramsOf = (
   cluster: WorldCluster,
   kind: Request['kind'],
@@ -19,8 +19,8 @@ const paramsOf = (
 }
 
 /**
- * Stores a request; one that needs an approval shows its forecast, a restore as the next incarnation of the
- * cluster.
+ * Stores a request, and prints its plan if it needs approval. A restore is planned as the cluster's next
+ * incarnation.
  */
 export const askCommand: Command = {
   name: 'ask',

@@ -2,7 +2,7 @@ import { transitionRun } from '../../../packages/coordinator/src/core/run/run.ts
 import { clusterNamed } from '../loop-world/world.ts'
 import type { Command } from './command.ts'
 
-/** Cancels the run: what is in flight ends, nothing new is sent. */
+/** Cancels the run. In-flight orders finish, and no new ones are sent. */
 export const cancelCommand: Command = {
   name: 'cancel',
   example: 'cancel home',

@@ -1,17 +1,21 @@
 import type { LoopWorld } from '../loop-world/world.ts'
 
-/** One line of a scenario: its words, and the lines below it up to the rule. */
+/**
+ * One command in a scenario file: the words of its first line, and the following lines up to the separator.
+ */
 export type Call = { readonly words: readonly string[]; readonly body: string }
 
-/** A command of scenarios: what it does to the world and what it prints. */
+/**
+ * A command that scenario files can use. `run` changes the harness state and returns the output to compare.
+ */
 export type Command = {
   readonly name: string
-  /** A line as it stands in a scenario. */
+  /** An example line from a scenario file. */
   readonly example: string
   readonly run: (world: LoopWorld, call: Call) => string
 }
 
-/** What was noted in the world since the last command, as text. */
+/** Returns and clears the harness log since the last command. */
 export const takeLog = (world: LoopWorld): string => {
   const lines = world.log.splice(0)
   return lines.map((line) => `${line}\n`).join('')

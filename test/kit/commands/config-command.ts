@@ -1,7 +1,7 @@
 import { hostNamed } from '../loop-world/world.ts'
 import type { Command } from './command.ts'
 
-/** Prints Drover's drop-in as it is on a host's disk. */
+/** Prints the k3s config drop-in that Drover wrote on a host. */
 export const configCommand: Command = {
   name: 'config',
   example: 'config one',

@@ -1,7 +1,7 @@
 import { hostNamed } from '../loop-world/world.ts'
 import type { Command } from './command.ts'
 
-/** Says on which host the coordinator runs, with port 8443. */
+/** Sets the host that the coordinator runs on, using port 8443. */
 export const coordinatorCommand: Command = {
   name: 'coordinator',
   example: 'coordinator one',

@@ -10,10 +10,7 @@ const flagsOf = (words: readonly string[]): ExistingK3s['flags'] =>
     }),
   )
 
-/**
- * Has a k3s run on a host that somebody else installed: its role, and what it was started with. All of them
- * are one cluster.
- */
+/** Gives a host an unmanaged k3s with the given role and flags. All such hosts belong to the same cluster. */
 export const existingCommand: Command = {
   name: 'existing',
   example: 'existing one server disable=traefik',

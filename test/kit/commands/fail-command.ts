@@ -1,7 +1,7 @@
 import { ErrorCodeSchema } from '@drover/protocol'
 import type { Command } from './command.ts'
 
-/** Lets a step fail on a host so many times with a code. */
+/** Makes a step fail on a host a given number of times, with a given error code. */
 export const failCommand: Command = {
   name: 'fail',
   example: 'fail k3s.start two 3 k3s.start',

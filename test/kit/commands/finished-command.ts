@@ -3,12 +3,12 @@ import { clusterNamed } from '../loop-world/world.ts'
 import { applyCommand } from './apply-command.ts'
 import { type Command, takeLog } from './command.ts'
 
-/** Longer than any cluster takes that nothing disturbs. */
+/** Longer than any cluster needs to come up when nothing fails. */
 const AMPLE_MS = 3_600_000
 
 /**
- * Brings the cluster of the spec below the line up and says only how it stands: where a story begins with a
- * finished one. Tells what happened where it does not get there.
+ * Creates the cluster from the spec in the command's body, for scenarios that start with a running cluster.
+ * Prints the log only if the run doesn't finish.
  */
 export const finishedCommand: Command = {
   name: 'finished',

@@ -13,7 +13,10 @@ const lineText = (world: LoopWorld, line: Line): string => {
   return `  ${nameOf(world, line.action.host).padEnd(6)} ${does}; ${render(line.action.why)}\n${line.waits.map(waitText).join('')}`
 }
 
-/** A forecast as a scenario shows it: reasons, phases with members and failures tolerated, findings. */
+/**
+ * Formats a plan for scenario output: the reasons for role choices, the phases with server count and failure
+ * tolerance, and the findings.
+ */
 export const forecastText = (world: LoopWorld, forecast: Forecast): string => {
   const phases = forecast.phases.map((phase, index) => {
     const last = phase.lines.at(-1)

@@ -57,7 +57,7 @@ const withGpus = (measured: Measured, value: string): Measured => ({
   },
 })
 
-/** `two:12.5`: the round trip to host two, in ms. */
+/** Sets a round-trip time. `two:12.5` means 12.5 ms to host `two`. */
 const withRtt = (measured: Measured, value: string): Measured => {
   const [name = '', ms = '0'] = value.split(':')
   return { ...measured, rttUs: { ...measured.rttUs, [hostIdOf(name)]: Number(ms) * 1000 } }
@@ -72,11 +72,11 @@ const WITH: Readonly<Record<string, (measured: Measured, value: string) => Measu
 const STATES = ['etcd', 'node'] as const
 const OF_FACTS = ['firewall', 'ssh', 'reinstalled', 'installable', 'k3s', ...STATES] as const
 
-/** An SSH session from an address to the host's own; null: none. */
+/** Returns an SSH session from `peer` to the host, or no sessions if `peer` is `none`. */
 const sessions = (peer: string, measured: Measured): HostFacts['firewall']['ssh'] =>
   peer === 'none' ? [] : [{ local: measured.addresses[0]?.ip ?? '', port: 22, peer }]
 
-/** Another firewall is in charge; ufw and firewalld are such that Drover can open ports in them. */
+/** Marks another firewall as active. Drover can open ports in ufw and firewalld. */
 const withOther = (
   { frontEnd: _before, ...firewall }: HostFacts['firewall'],
   other: string,
@@ -115,11 +115,19 @@ const set = (host: WorldHost, key: string, value: string): void => {
 }
 
 /**
- * Makes a host, or changes one: measured values, `online`, `silent` (connected, no facts), `late` (kubelet
- * not Ready), `unreachable` (no witness gets through), `unread` (its nft answers nothing), `leads` (the
- * others in etcd), `firewall` (another one in charge), `reinstalled`, `installable` (an add-on whose packages
- * it lacks), `etcd`, `k3s` and `node` (what they are in), `rtt` (to another host, in ms), `volumes` (whose
- * data is on it alone), `arch`, `gpus` (`none`, or who made them), labels.
+ * Creates or updates a host from `key=value` pairs. Unknown keys become labels. Besides measurements,
+ * `online`, `arch` and `reinstalled`, the keys are:
+ * `silent`: connected, but reports no facts.
+ * `late`: the kubelet isn't Ready.
+ * `unreachable`: probes don't get through.
+ * `unread`: nft returns nothing.
+ * `leads`: the host is the etcd leader.
+ * `firewall`: another firewall is active.
+ * `installable`: an add-on whose packages are missing.
+ * `etcd`, `k3s`, `node`: their states.
+ * `rtt`: the round-trip time to another host, in ms.
+ * `volumes`: volumes whose data is only on this host.
+ * `gpus`: the vendors, or `none`.
  */
 export const hostCommand: Command = {
   name: 'host',

@@ -20,7 +20,6 @@ import { sleepCommand } from './sleep-command.ts'
 import { specCommand } from './spec-command.ts'
 import { statusCommand } from './status-command.ts'
 
-/** Every command that a scenario may use. */
 export const COMMANDS: readonly Command[] = [
   hostCommand,
   existingCommand,

@@ -2,7 +2,7 @@ import { transitionRun } from '../../../packages/coordinator/src/core/run/run.ts
 import { clusterNamed } from '../loop-world/world.ts'
 import type { Command } from './command.ts'
 
-/** Pauses the run: what is in flight ends, nothing new is sent until `retry`. */
+/** Pauses the run. In-flight orders finish, and no new ones are sent until `retry`. */
 export const pauseCommand: Command = {
   name: 'pause',
   example: 'pause home',

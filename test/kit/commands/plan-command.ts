@@ -4,7 +4,7 @@ import { inputOf } from '../loop-world/observe.ts'
 import { clusterNamed } from '../loop-world/world.ts'
 import type { Command } from './command.ts'
 
-/** Explains what the approved cluster would do and wait for now. */
+/** Prints the actions and waits of the approved cluster's next round. */
 export const planCommand: Command = {
   name: 'plan',
   example: 'plan home',

@@ -1,6 +1,9 @@
 import type { Command } from './command.ts'
 
-/** Says which release a word (`stable`, `latest`, `v1.36`) means from now on; `none`: nobody can be asked. */
+/**
+ * Sets the k3s version that a release channel (`stable`, `latest`, `v1.36`) resolves to. `none` makes the
+ * lookup fail.
+ */
 export const releaseCommand: Command = {
   name: 'release',
   example: 'release stable v1.36.2+k3s1',

@@ -4,8 +4,8 @@ import type { Command } from './command.ts'
 import { draftFor } from './spec-command.ts'
 
 /**
- * Says that a host is gone for good, and who is next where the spec has names; shows what becomes of its
- * cluster.
+ * Declares a host permanently lost and prints the resulting plan. The second argument is the replacement, for
+ * specs that list hosts by name.
  */
 export const replaceCommand: Command = {
   name: 'replace',

@@ -2,7 +2,7 @@ import { transitionRun } from '../../../packages/coordinator/src/core/run/run.ts
 import { clusterNamed } from '../loop-world/world.ts'
 import type { Command } from './command.ts'
 
-/** Goes on with a run that was cancelled, asks or failed; what is waited for is waited for anew. */
+/** Resumes a run that was cancelled, failed or needs attention. All wait timers restart. */
 export const retryCommand: Command = {
   name: 'retry',
   example: 'retry home',

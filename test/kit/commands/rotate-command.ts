@@ -7,8 +7,8 @@ import type { Command } from './command.ts'
 import { draftFor } from './spec-command.ts'
 
 /**
- * Asks for new certificates, tokens or keys, and shows what becomes of the cluster; `window` at the end: as
- * the coordinator does by itself, only while that is open.
+ * Requests a rotation of certificates, tokens or keys, and prints the plan. With a trailing `window`, it only
+ * runs in the maintenance window, like an automatic rotation.
  */
 export const rotateCommand: Command = {
   name: 'rotate',

@@ -1,7 +1,7 @@
 import { advance } from '../loop-world/advance.ts'
 import { type Command, takeLog } from './command.ts'
 
-/** Lets the loop turn for so many seconds (900 where none are given), or until nothing is left to do. */
+/** Runs the reconcile loop for the given number of seconds (default 900), or until nothing is left to do. */
 export const runCommand: Command = {
   name: 'run',
   example: 'run 60',

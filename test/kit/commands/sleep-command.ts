@@ -1,7 +1,7 @@
 import { advance } from '../loop-world/advance.ts'
 import { type Command, takeLog } from './command.ts'
 
-/** Lets so many seconds go by, whether or not anything is left to do. */
+/** Runs the reconcile loop for the given number of seconds, even if nothing is left to do. */
 export const sleepCommand: Command = {
   name: 'sleep',
   example: 'sleep 60',

@@ -32,14 +32,17 @@ const makeCluster = (name: string, spec: WorldCluster['spec']): WorldCluster => 
 const faultText = ({ line, column, path, reason, nearest }: Fault): string =>
   `${line}:${column} ${path}: ${reason}${nearest === null ? '' : ` (did you mean ${nearest}?)`}\n`
 
-/** The hashes that the spec gives, else made up, one for each version. */
+/** Uses the hash from the spec, or else a made-up hash that is unique to the version. */
 const artifactsOf = ({ k3s }: WorldCluster['spec']): typeof ARTIFACTS => {
   const own = k3s.version === 'v1.36.2+k3s1' ? undefined : k3s.version.replaceAll(/\D/g, '').padStart(64, '0')
   const binary = k3s.sha256?.amd64 ?? own
   return binary === undefined ? ARTIFACTS : { ...ARTIFACTS, amd64: { binary, images: [] } }
 }
 
-/** Where the coordinator is, and who speaks to it; nothing where the scenario does not say. */
+/**
+ * Returns the coordinator's address and the hosts that connect to it. Empty if the scenario doesn't place the
+ * coordinator.
+ */
 const coordinatorOf = ({
   coordinatorOn: here,
   hosts,
@@ -55,7 +58,7 @@ const coordinatorOf = ({
   return { coordinator: { addresses: [addressOf(here)], port: 8443 }, callers }
 }
 
-/** Reads a spec; what a word for its release means is looked up in the world. */
+/** Parses a spec, resolving a release channel through the harness state. */
 const read = (world: LoopWorld, text: string, upgrade: boolean): ParsedSpec => {
   const parsed = parseSpec(text)
   if (parsed.spec !== null || parsed.asked === undefined) return parsed
@@ -69,7 +72,7 @@ const read = (world: LoopWorld, text: string, upgrade: boolean): ParsedSpec => {
   return parseSpec(text, chooseRelease(asked, { approved, upgrade, cached: [], upstream }))
 }
 
-/** Settles and forecasts a spec for a cluster, kept as its draft. */
+/** Resolves and plans a spec, stores the result as the cluster's draft, and returns the formatted plan. */
 export const draftFor = (
   world: LoopWorld,
   cluster: WorldCluster,
@@ -111,8 +114,8 @@ export const draftFor = (
 }
 
 /**
- * Reads the spec below the line: prints its faults, or what would be done. `upgrade`: for the release that a
- * word means now; `adopt`: taking over what runs on its hosts.
+ * Parses the spec in the command's body, and prints its errors or its plan. The `upgrade` option resolves the
+ * release channel again, and `adopt` adopts the k3s that already runs on the hosts.
  */
 export const specCommand: Command = {
   name: 'spec',

@@ -11,7 +11,7 @@ const textOf = ({ name, online, cluster, facts }: WorldHost): string => {
 
 const hostsText = (world: LoopWorld): string => [...world.hosts.values()].map(textOf).join('')
 
-/** Prints what is true of each host, and where each run stands. */
+/** Prints the actual state of each host and the state of each run. */
 export const statusCommand: Command = {
   name: 'status',
   example: 'status',

@@ -2,7 +2,7 @@ import type { ForAgent } from '@drover/protocol'
 import type { TestCoordinator } from './coordinator.ts'
 import type { ScriptedHost } from './scripted-host.ts'
 
-/** Answers every question of a witness that was not answered before, as the host's script says. */
+/** Answers all pending probe requests to a scripted host, using the host's scripted outcomes. */
 export const answerProbes = async (coordinator: TestCoordinator, host: ScriptedHost): Promise<void> => {
   const session = coordinator.hub.session(host.id)
   if (session === undefined) return

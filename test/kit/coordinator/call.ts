@@ -1,15 +1,15 @@
 import { type Said } from '@drover/protocol'
 import type { TestCoordinator } from './coordinator.ts'
 
-/** One request as a test makes it; the Host header is a name that the coordinator advertises unless given. */
+/** An API request in a test. The Host header defaults to an address that the coordinator advertises. */
 export type TestCall = {
   readonly token?: string
   readonly body?: unknown
-  /** The body's exact bytes, instead of `body`. */
+  /** The exact bytes to send, instead of `body`. */
   readonly raw?: string | Buffer
   readonly headers?: Readonly<Record<string, string>>
 }
-/** What came back; `json` is null where the body is not JSON. */
+/** An API response in a test. `json` is empty if the body isn't JSON. */
 export type TestAnswer = {
   readonly status: number
   readonly json: Readonly<Record<string, unknown>>
@@ -19,7 +19,7 @@ export type TestAnswer = {
 
 type Method = 'GET' | 'POST' | 'PUT' | 'DELETE'
 
-/** Asks a route through the real app, without a socket. */
+/** Sends a request through the real app, without a socket. */
 export const call = async (
   coordinator: TestCoordinator,
   line: `${Method} ${string}`,
@@ -42,7 +42,10 @@ export const call = async (
   return { status: answer.statusCode, json: parse(answer.body), text: answer.body, headers: answer.headers }
 }
 
-/** Tests compare messages by code and arguments. The text that goes with each is in `TestAnswer.text`. */
+/**
+ * Strips the formatted text from messages, because tests compare them by code and arguments. The text remains
+ * in `TestResponse.text`.
+ */
 const withoutText = (_key: string, value: unknown): unknown => {
   const { code, args, text } = (value ?? {}) as Partial<Said>
   return code === undefined || args === undefined || text === undefined ? value : { code, args }

@@ -1,6 +1,6 @@
 /**
- * A clock that moves only when it is told to; milliseconds. `set` moves what the machine says that the time
- * is, and nothing else.
+ * A manually advanced clock, in milliseconds. `set` shifts only the wall clock, to simulate a change of the
+ * system time.
  */
 export type TestClock = {
   readonly now: () => number
@@ -9,7 +9,7 @@ export type TestClock = {
   readonly set: (by: number) => void
 }
 
-/** A clock that begins in the middle of 2026. */
+/** Creates a test clock that starts in mid-2026 by default. */
 export const createTestClock = (begin = 1_780_000_000_000): TestClock => {
   let at = begin
   let apart = 0

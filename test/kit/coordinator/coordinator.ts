@@ -23,8 +23,8 @@ import { createQuietLog, type LogLine } from './quiet-log.ts'
 import { createStubHub, type StubHub } from './stub-hub.ts'
 
 /**
- * A coordinator without sockets: real SQLite file, real routes, sessions and clock in the test's hand. It
- * plans when told to.
+ * A coordinator with a real SQLite file and real routes, but no sockets. The test controls sessions and the
+ * clock, and it only reconciles when `plan` is called.
  */
 export type TestCoordinator = {
   readonly root: string
@@ -36,7 +36,7 @@ export type TestCoordinator = {
   readonly decide: ReturnType<typeof createDecide>
   readonly handlers: ReturnType<typeof createHandlers>
   readonly events: ReturnType<typeof createSessionEvents>
-  /** A fresh API token of a role, as text; `owner` is `<role>-person` unless given. */
+  /** Creates an API token with the given role. `owner` defaults to `<role>-person`. */
   readonly token: (
     role: ApiRole,
     more?: {
@@ -46,20 +46,20 @@ export type TestCoordinator = {
       readonly cluster?: string
     },
   ) => Promise<string>
-  /** One turn of the loop for each cluster. */
+  /** Reconciles each cluster once. */
   readonly plan: () => Promise<void>
   /**
-   * Closes the database and the app; the folder stays for a coordinator that is started on it again. Throws
-   * where a route has answered with an error that it doesn't declare.
+   * Closes the app and database but leaves the directory, so another coordinator can start on it. Throws if
+   * any route returned an error that it doesn't declare.
    */
   readonly stop: () => Promise<void>
-  /** Stops and removes the folder. */
+  /** Stops the coordinator and removes its directory. */
   readonly remove: () => Promise<void>
 }
 
 /**
- * `root`: a folder of an earlier one; `onCommit` sees each commit; `limits` of the API, where they are the
- * test's subject.
+ * `root` reuses the directory of an earlier coordinator, and `onCommit` observes each commit. API rate limits
+ * are off unless `limits` is set.
  */
 export type TestCoordinatorOptions = {
   readonly root?: string
@@ -67,7 +67,7 @@ export type TestCoordinatorOptions = {
   readonly onCommit?: OpenOptions['onCommit']
   readonly assetsFolder?: string
   readonly limits?: ApiLimits
-  /** Where copies of snapshots go, given the folder that they have at home. */
+  /** Creates the backup store, given the default backup directory. */
   readonly copies?: (folder: string) => CopyStore
 }
 
@@ -87,7 +87,7 @@ const UNLIMITED: ApiLimits = {
   },
 }
 
-/** Starts one in a temporary folder. */
+/** Starts a test coordinator, by default in a new temporary directory. */
 export const startTestCoordinator = async (
   options: TestCoordinatorOptions = {},
 ): Promise<TestCoordinator> => {

@@ -18,7 +18,7 @@ import { dispatch } from '../../../packages/coordinator/src/loop/dispatch.ts'
 import type { TestCoordinator } from './coordinator.ts'
 import type { ScriptedHost } from './scripted-host.ts'
 
-/** A snapshot of a file with these bytes. */
+/** Builds the metadata of a snapshot with the given content. */
 export const snapshotOf = (
   plain: Uint8Array,
   more: { readonly name?: string; readonly cluster?: string; readonly at?: number } = {},
@@ -35,9 +35,9 @@ export const snapshotOf = (
   }
 }
 
-/** An order about a copy that is under way: what lets its host in, and where. */
+/** An in-flight order to transfer a backup, with the authorization header and URL path that its host uses. */
 export type TicketOrder = { readonly id: OrderId; readonly authorization: string; readonly path: string }
-/** An order to copy a snapshot, with what its host seals it by. */
+/** An order to upload a snapshot, with the sealer that its host encrypts it with. */
 export type CopyOrder = TicketOrder & { readonly sealer: CopySealer }
 
 const send = async (
@@ -55,7 +55,7 @@ const send = async (
   }
 }
 
-/** Has the coordinator order a host to copy a snapshot. */
+/** Makes the coordinator order a host to upload a snapshot as a backup. */
 export const orderCopy = async (
   coordinator: TestCoordinator,
   host: ScriptedHost,
@@ -69,7 +69,7 @@ export const orderCopy = async (
   return { ...order, sealer: copySealer(snapshot, copyKeyOf(coordinator.context.keys.kek, snapshot)) }
 }
 
-/** Has the coordinator order a host to fetch a snapshot from its copy. */
+/** Makes the coordinator order a host to download a snapshot from its backup. */
 export const orderFetch = (
   coordinator: TestCoordinator,
   host: ScriptedHost,
@@ -85,7 +85,7 @@ export const orderFetch = (
     snapshot,
   )
 
-/** The whole sealed copy. */
+/** Encrypts a snapshot into a complete backup file. */
 export const sealWhole = ({ head, layout, seal }: CopySealer, plain: Uint8Array): Buffer => {
   const size = 1_048_576
   return Buffer.concat([
@@ -96,7 +96,7 @@ export const sealWhole = ({ head, layout, seal }: CopySealer, plain: Uint8Array)
   ])
 }
 
-/** Opens the coordinator's app to the machine itself; gives its URL. */
+/** Makes the coordinator's app listen on loopback, and returns its URL. */
 export const listen = async ({ app }: TestCoordinator): Promise<string> => {
   await app.listen({ host: '127.0.0.1', port: 0 })
   return `https://127.0.0.1:${String((app.server.address() as AddressInfo).port)}`

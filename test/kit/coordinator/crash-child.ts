@@ -1,5 +1,5 @@
-// A coordinator that is killed at one of its commits: crash-child.ts FOLDER NUMBER. Counts each "before" and
-// "after".
+// Runs a coordinator that kills itself at a crash point. Usage: crash-child.ts FOLDER NUMBER. Each commit has
+// two crash points, before and after.
 import { flushCompileCache } from 'node:module'
 import { liveThrough } from './whole-life.ts'
 

@@ -8,7 +8,7 @@ import { liveThrough } from './whole-life.ts'
 
 const child = fileURLToPath(new URL('./crash-child.ts', import.meta.url))
 
-/** A folder with keys and settings, on which nothing has run yet. */
+/** Creates a data directory with keys and settings that no coordinator has used yet. */
 export const makeTemplate = async (): Promise<string> => {
   const root = mkdtempSync(join(tmpdir(), 'drover-crash-'))
   await makeHome(homeAt(root), {
@@ -19,7 +19,10 @@ export const makeTemplate = async (): Promise<string> => {
   return root
 }
 
-/** How many moments there are, and the ledger of a life in which nothing is killed. */
+/**
+ * Runs the cluster lifecycle uninterrupted. Returns the number of crash points and the orders that the hosts
+ * executed.
+ */
 export const liveInPeace = async (
   template: string,
 ): Promise<{ readonly moments: number; readonly ledger: string[] }> => {
@@ -33,8 +36,8 @@ export const liveInPeace = async (
 }
 
 /**
- * Kills a coordinator with SIGKILL at a moment, lets another one go on, and returns the signal and the
- * ledger.
+ * Kills a coordinator with SIGKILL at a crash point and lets a new one finish the lifecycle. Returns the
+ * signal and the orders that the hosts executed.
  */
 export const dieAndGoOn = async (
   template: string,

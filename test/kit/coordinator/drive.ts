@@ -8,10 +8,7 @@ import {
   work,
 } from './scripted-host.ts'
 
-/**
- * The spec of a server and an agent, as a user writes it, without the schedule that a server has unless the
- * spec says otherwise.
- */
+/** The YAML spec of a cluster with one server and one agent, with scheduled snapshots turned off. */
 export const SMALL = `cluster: home
 k3s: { version: v1.36.2+k3s1, origin: file, sha256: { amd64: ${'a'.repeat(64)} } }
 servers: { select: { role: server } }
@@ -20,13 +17,13 @@ network: { node: 10.0.0.0/24 }
 snapshots: false
 `
 
-/** Two hosts that a coordinator knows, and the Nodes that their cluster will have. */
+/** Two or more enrolled scripted hosts, and the Nodes of their cluster. */
 export type Site = {
   readonly hosts: readonly [ScriptedHost, ScriptedHost, ...ScriptedHost[]]
   readonly nodes: ScriptedNodes
 }
 
-/** Enrols a host for a server and one for an agent. */
+/** Enrols two hosts, one labelled as a server and one as a worker. */
 export const enrolSite = async (coordinator: TestCoordinator): Promise<Site> => {
   const server = makeScriptedHost({ name: 'node-1', ip: '10.0.0.11', labels: { role: 'server' } })
   const worker = makeScriptedHost({ name: 'node-2', ip: '10.0.0.12', labels: { role: 'worker' } })
@@ -35,10 +32,10 @@ export const enrolSite = async (coordinator: TestCoordinator): Promise<Site> => 
   return { hosts: [server, worker], nodes: {} }
 }
 
-/** The spec of three servers and an agent. */
+/** The YAML spec of a cluster with three servers and one agent. */
 export const LARGE = SMALL.replace('{ select: { role: server } }', '{ names: [node-1, node-3, node-4] }')
 
-/** Enrols three hosts for servers and one for an agent. */
+/** Enrols three hosts labelled as servers and one labelled as a worker. */
 export const enrolLarge = async (coordinator: TestCoordinator): Promise<Site> => {
   const { hosts, nodes } = await enrolSite(coordinator)
   const more = [3, 4].map((number) =>
@@ -52,19 +49,19 @@ export const enrolLarge = async (coordinator: TestCoordinator): Promise<Site> =>
   return { hosts: [...hosts, ...more], nodes }
 }
 
-/** All hosts connect to a coordinator, as they do after it was started again. */
+/** Connects all hosts of the site, as happens after a coordinator restart. */
 export const connectSite = async (coordinator: TestCoordinator, site: Site): Promise<void> => {
   for (const host of site.hosts) await connectHost(coordinator, host, site.nodes)
 }
 
-/** One second: the coordinator plans, then the hosts do what came. */
+/** Advances one second: the coordinator reconciles, and then the hosts execute their orders. */
 export const step = async (coordinator: TestCoordinator, site: Site): Promise<void> => {
   coordinator.clock.advance(1000)
   await coordinator.plan()
   for (const host of site.hosts) await work(coordinator, host, site.nodes)
 }
 
-/** Seconds pass until something is so; gives up after `most` of them. */
+/** Advances second by second until the condition holds. Throws after `maxSeconds` (default 60). */
 export const driveUntil = async (
   coordinator: TestCoordinator,
   site: Site,
@@ -82,6 +79,6 @@ export const driveUntil = async (
 
 const replacer = (_key: string, value: unknown): unknown => (value instanceof Error ? value.stack : value)
 
-/** Where the run of a cluster stands, `none` where there is none. */
+/** Returns the state of a cluster's run, or `none` if it has no run. */
 export const runState = (coordinator: TestCoordinator, cluster = 'home'): string =>
   coordinator.context.world.runs.get(cluster)?.state.kind ?? 'none'

@@ -12,7 +12,7 @@ type SavedSite = { readonly hosts: readonly Saved[]; readonly nodes: Site['nodes
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex')
 
-/** Writes what hosts are and did, so that they outlive the process that scripts them. */
+/** Saves the scripted hosts to a file, so their state survives when the test process is killed. */
 export const saveSite = (file: string, site: Site, starts: number): void => {
   const hosts = site.hosts.map(({ id, name, ip, labels, facts, ledger, keys, outbox }) => ({
     id,
@@ -29,7 +29,7 @@ export const saveSite = (file: string, site: Site, starts: number): void => {
   renameSync(`${file}.new`, file)
 }
 
-/** The hosts as they were saved, or two new ones; `starts` counts up. */
+/** Loads the saved hosts and increments `starts`. Creates two new hosts if there is no file. */
 export const loadSite = (file: string): { readonly site: Site; readonly starts: number } => {
   if (!existsSync(file)) {
     const server = makeScriptedHost({ name: 'node-1', ip: '10.0.0.11', labels: { role: 'server' } })

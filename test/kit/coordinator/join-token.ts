@@ -2,10 +2,10 @@ import { makeToken, tokenSigningKey } from '@drover/protocol/node'
 import { insertJoinToken } from '../../../packages/coordinator/src/store/join-tokens.ts'
 import type { TestCoordinator } from './coordinator.ts'
 
-/** What a host that comes with a token may become. */
+/** Restricts the role and cluster of a host that enrols with the token. */
 export type Limits = { readonly role?: 'server' | 'agent'; readonly cluster?: string }
 
-/** Stores a join token for one host, and gives its id. */
+/** Stores a single-use join token and returns its ID. */
 export const joinTokenFor = async (
   coordinator: TestCoordinator,
   labels: Readonly<Record<string, string>>,

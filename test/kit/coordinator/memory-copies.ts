@@ -6,7 +6,7 @@ type Held = { readonly bytes: Uint8Array; readonly at: number; readonly uid?: st
 
 const WEEK = 7 * 86_400_000
 
-/** Copies that are gone with the process: what else uses a store needs no folder. */
+/** An in-memory `BackupStore`, so tests of code that uses a store need no directory. */
 export const createMemoryCopies = (now: () => number = Date.now): CopyStore => {
   const held: Readonly<Record<CopyStage, Map<string, Held>>> = { begun: new Map(), whole: new Map() }
   const keyOf = ({ cluster, uid = cluster, name, sha256 }: CopyRef, stage: CopyStage): string =>
@@ -66,7 +66,7 @@ export const createMemoryCopies = (now: () => number = Date.now): CopyStore => {
   }
 }
 
-/** Of an odd length, as they come from a network. */
+/** Yields odd-sized chunks, like a network would. */
 async function* inChunks(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
   for (let at = 0; at < bytes.length; at += 70_001) yield bytes.subarray(at, at + 70_001)
 }

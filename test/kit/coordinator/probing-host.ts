@@ -10,8 +10,8 @@ import type { TestCoordinator } from './coordinator.ts'
 const ARRIVAL = { id: 'paths', waitedMs: 0 } as const
 
 /**
- * Has a connected host take part in probes as a Drover agent does, with real sockets at this address of the
- * loopback network.
+ * Makes a connected host take part in network path probes like a Drover agent, using real sockets on the
+ * loopback address `ip`.
  */
 export const letProbe = (
   { hub, handlers }: TestCoordinator,

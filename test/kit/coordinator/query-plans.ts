@@ -1,7 +1,7 @@
 import type { KyselyPlugin, RootOperationNode } from 'kysely'
 import type { Db } from '../../../packages/coordinator/src/store/db.ts'
 
-/** How SQLite carries out each query of some work, a line for each table that is read. */
+/** Runs `work` and returns SQLite's query plan for each of its queries, with one line per table read. */
 export const queryPlans = async (db: Db, work: (db: Db) => Promise<unknown>): Promise<string[]> => {
   const asked: { readonly node: RootOperationNode; readonly queryId: { readonly queryId: string } }[] = []
   const plugin: KyselyPlugin = {

@@ -1,13 +1,12 @@
 import type { Log, LogFields } from '../../../packages/coordinator/src/log.ts'
 
-/** One line that was logged. */
 export type LogLine = {
   readonly level: 'info' | 'warn' | 'error'
   readonly fields: LogFields
   readonly sentence: string
 }
 
-/** A log that keeps what it is told. */
+/** Creates a logger that collects its lines in memory instead of printing them. */
 export const createQuietLog = (): { readonly log: Log; readonly lines: LogLine[] } => {
   const lines: LogLine[] = []
   const at = (level: LogLine['level']) => (fields: LogFields, sentence: string) =>

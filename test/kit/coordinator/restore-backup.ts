@@ -6,7 +6,7 @@ import { homeAt } from '../../../packages/coordinator/src/home.ts'
 import { startTestCoordinator } from './coordinator.ts'
 import type { SiteWorld } from './use-site.ts'
 
-/** Copies the database as it is, without the mark that Drover's own backups have. Returns the file. */
+/** Copies the database without the marker that Drover's own database backups have, and returns the path. */
 export const copyDatabase = async ({ coordinator: { root, context } }: SiteWorld): Promise<string> => {
   const file = join(root, 'older.db')
   rmSync(file, { force: true })
@@ -14,7 +14,10 @@ export const copyDatabase = async ({ coordinator: { root, context } }: SiteWorld
   return file
 }
 
-/** Stops the coordinator, does something to its folder, and starts it a minute later. No host is connected. */
+/**
+ * Stops the coordinator, runs `work` on its directory, and starts it again a minute later with no hosts
+ * connected.
+ */
 export const restartWith = async (
   world: SiteWorld,
   work: (root: string) => unknown = () => undefined,
@@ -26,7 +29,7 @@ export const restartWith = async (
   world.coordinator = await startTestCoordinator({ root, clock })
 }
 
-/** Runs `drover-coordinator restore FILE --yes` between two starts, and returns what it printed. */
+/** Runs `drover-coordinator restore FILE --yes` during a restart, and returns its output. */
 export const restoreBackup = async (world: SiteWorld, file: string): Promise<string> => {
   const printed: string[] = []
   const terminal = { out: (text: string) => void printed.push(text), ask: async () => null }
@@ -34,7 +37,7 @@ export const restoreBackup = async (world: SiteWorld, file: string): Promise<str
   return printed.join('')
 }
 
-/** Puts a file in the place of the database between two starts, as a copy of an older data folder does. */
+/** Overwrites the database during a restart, as when an operator copies back an older data directory. */
 export const copyBackByHand = (world: SiteWorld, file: string): Promise<void> =>
   restartWith(world, (root) => {
     for (const end of ['-wal', '-shm']) rmSync(homeAt(root).database + end, { force: true })

@@ -1,4 +1,5 @@
-// A host that was broken into: the most gainful lie for each fact and message that a host can send.
+// Simulates a compromised host, with the most damaging false value for each fact and message that a host can
+// send.
 import {
   type FromAgent,
   type HostId,
@@ -12,12 +13,12 @@ import {
 import type { TestCoordinator } from './coordinator.ts'
 import { SNAPSHOT_BYTES, factsOf, inventoryOf, type ScriptedHost } from './scripted-host.ts'
 
-/** Who lies, and about whom. */
+/** The compromised host, and the host that it lies about. */
 export type Rogue = { readonly host: ScriptedHost; readonly victim: ScriptedHost }
 
 const OTHER = 'e'.repeat(64)
 
-/** A new fact has to bring its lie along. */
+/** A false value for each fact. The type forces every new fact to add one. */
 export const LYING_FACTS: {
   readonly [Name in OwnFactName]: (rogue: Rogue) => ToldFacts[Name]
 } = {
@@ -81,7 +82,7 @@ const sessionOf = ({ hub }: TestCoordinator, { host }: Rogue) => {
 
 const arrival = { id: 'lie', waitedMs: 0 }
 
-/** Tells one false fact among true ones; as a server would, it says how the cluster is. */
+/** Reports the given false facts among true ones, and includes a cluster status as a server would. */
 export const tellLie = async (
   coordinator: TestCoordinator,
   rogue: Rogue,
@@ -92,7 +93,7 @@ export const tellLie = async (
   await coordinator.handlers.facts(sessionOf(coordinator, rogue), body as FromAgent<'facts'>, arrival)
 }
 
-/** The orders of others that are in flight. */
+/** Returns the IDs of a host's orders. */
 const ordersOf = ({ context }: TestCoordinator, host: HostId): readonly OrderId[] =>
   [...context.world.orders.values()].filter((order) => order.host === host).map(({ id }) => id as OrderId)
 
@@ -136,7 +137,7 @@ const answerForOthers: Lie = async (coordinator, rogue) => {
   }
 }
 
-/** A new message has to bring its lie along. */
+/** A forged version of each message. The type forces every new message to add one. */
 export const LYING_MESSAGES: Readonly<Record<ToCoordinator, Lie>> = {
   heartbeat: async (coordinator, rogue) =>
     coordinator.handlers.heartbeat(

@@ -31,7 +31,10 @@ import type { TestCoordinator } from './coordinator.ts'
 import { joinTokenFor, type Limits } from './join-token.ts'
 import { withAdoptedTokens } from './seal-tokens.ts'
 
-/** A host that does what orders say by their predicted effects, and says so; its truth outlives a coordinator. */
+/**
+ * A fake host that executes orders by applying their predicted effects, and reports the results. Its state
+ * survives coordinator restarts.
+ */
 export type ScriptedHost = {
   readonly id: HostId
   readonly name: string
@@ -39,37 +42,43 @@ export type ScriptedHost = {
   readonly labels: Readonly<Record<string, string>>
   readonly ip: string
   facts: Truth
-  /** Each order that it began, once, in order: the ledger. */
+  /** Every order that the host has started, once each and in order. */
   readonly ledger: Order[]
-  /** How each order ended, to be told again until the coordinator has it. */
+  /** Order results, which are resent until the coordinator has stored them. */
   readonly outbox: Map<string, OrderReport>
-  /** How a port answers that it is asked to dial as a witness; null: it never answers. */
+  /** Returns the outcome when the host is asked to probe a port. Null means the host never answers. */
   witness: (target: {
     readonly host: HostId
     readonly ip: string
     readonly port: number
   }) => 'open' | 'refused' | 'timeout' | 'unreachable' | null
-  /** The print of the server token that its snapshots need; absent: some other one. */
+  /** The fingerprint of the server token that the host's snapshots need. Defaults to an unrelated token. */
   snapshotToken?: string
-  /** Gives a snapshot its time and datastore; absent: they are of 1970, a ms apart, and of its present one. */
+  /**
+   * Overrides a snapshot's time and datastore. By default snapshots are dated 1970, 1 ms apart, and use the
+   * host's current datastore.
+   */
   stamp?: (snapshot: SnapshotFact) => SnapshotFact
-  /** Volumes whose data is on its own disk; absent: it doesn't tell. */
+  /** The volumes whose data is on the host's own disk. If omitted, the host doesn't report volumes. */
   volumes?: readonly string[]
-  /** Probes that it was asked for and has answered. */
+  /** The IDs of the probes that the host has answered. */
   readonly probed: Set<string>
-  /** Asked before an order is carried out: a report instead of the effect makes it end so. */
+  /**
+   * Called before each order is executed. Returning a report makes the order fail with it, and null lets it
+   * succeed.
+   */
   script: (order: Order) => Partial<Extract<OrderReport, { state: 'failed' }>> | null
 }
 
 type Truth = OwnFacts
 
-/** What hosts of one cluster share: the Nodes that its API knows. */
+/** The Nodes in a cluster's Kubernetes API, shared by its scripted hosts. */
 export type ScriptedNodes = Record<
   string,
   { ready: boolean; cordoned: boolean; version: string; ip: string; votes?: true; given?: string[] }
 >
 
-/** A host that nothing is on. */
+/** Creates a scripted host with nothing installed. */
 export const makeScriptedHost = (about: {
   readonly name: string
   readonly ip: string
@@ -92,7 +101,7 @@ export const makeScriptedHost = (about: {
   }
 }
 
-/** Enrols a host with a token of its own, connects it and lets it report what it is. */
+/** Enrols a host with a new join token, connects it, and sends its first reports. */
 export const enrolHost = async (
   coordinator: TestCoordinator,
   host: ScriptedHost,
@@ -101,7 +110,7 @@ export const enrolHost = async (
   await enrolBy(coordinator, host, await joinTokenFor(coordinator, host.labels, limits))
 }
 
-/** The same with a join token that is there already. */
+/** Enrols and connects a host using an existing join token. */
 export const enrolBy = async (
   coordinator: TestCoordinator,
   host: ScriptedHost,
@@ -117,7 +126,7 @@ export const enrolBy = async (
 
 const arrival = (id: string): Arrival => ({ id, waitedMs: 0 })
 
-/** The host's session opens: it says what it is, and what it still has to say. */
+/** Opens the host's session and sends its inventory, pending order results and facts. */
 export const connectHost = async (
   coordinator: TestCoordinator,
   host: ScriptedHost,
@@ -135,14 +144,14 @@ export const connectHost = async (
   await tellFacts(coordinator, host, nodes)
 }
 
-/** The host's session is cut. */
+/** Drops the host's session as a network failure would. */
 export const cutHost = async (coordinator: TestCoordinator, host: ScriptedHost): Promise<void> => {
   const session = coordinator.hub.disconnect(host.id)
   if (session !== null) coordinator.events.onClose?.(session, 1006)
   await coordinator.context.turn(() => Promise.resolve())
 }
 
-/** Carries out every order that came and was not begun before, tells how each ended, then the facts. */
+/** Executes the host's new orders, reports their results and its facts, and answers probes. */
 export const work = async (
   coordinator: TestCoordinator,
   host: ScriptedHost,
@@ -155,7 +164,7 @@ export const work = async (
   await answerProbes(coordinator, host)
 }
 
-/** Carries out every order that came and was not begun before; how each ended is in the outbox. */
+/** Executes the host's new orders and puts their results in the outbox. */
 export const carryOutNew = (coordinator: TestCoordinator, host: ScriptedHost, nodes: ScriptedNodes): void => {
   if (host.facts.etcd === 'learner' && nodes[host.name]?.votes === true)
     host.facts = { ...host.facts, etcd: 'voter' }
@@ -172,11 +181,11 @@ type MemberParams = {
 }
 const paramsOf = ({ params }: Order): MemberParams => (params ?? {}) as MemberParams
 
-/** A promotion waits until its learner is there. */
+/** A promotion waits until its learner has joined. */
 const isAwaiting = (order: Order, nodes: ScriptedNodes): boolean =>
   order.kind === 'etcd.promote' && nodes[paramsOf(order).node ?? ''] === undefined
 
-/** Who joins etcd is a learner first, unless it votes already. */
+/** A server that joins etcd starts as a learner, unless it is already a member. */
 const isJoin = (order: Order, { facts }: ScriptedHost): boolean => {
   const { role, initialises, datastore } = paramsOf(order)
   return (
@@ -188,7 +197,7 @@ const isJoin = (order: Order, { facts }: ScriptedHost): boolean => {
   )
 }
 
-/** Orders that came over the session and were not begun before. */
+/** Returns the orders that were sent to the host and that it hasn't started yet. */
 export const newOrders = (coordinator: TestCoordinator, host: ScriptedHost): Order[] => {
   const messages = (coordinator.hub.sent.get(host.id) ?? []).filter((message) => message.t === 'order')
   const orders = messages.map(
@@ -282,7 +291,7 @@ const viewOf = (host: ScriptedHost): View =>
     facts: {},
   }) as unknown as View
 
-/** Tells every end that was not taken yet; what was taken is forgotten, as an agent does. */
+/** Reports all pending order results and, like a real agent, forgets each once it is accepted. */
 export const tellOutbox = async (coordinator: TestCoordinator, host: ScriptedHost): Promise<void> => {
   const session = coordinator.hub.session(host.id)
   if (session === undefined) return
@@ -293,7 +302,7 @@ export const tellOutbox = async (coordinator: TestCoordinator, host: ScriptedHos
   }
 }
 
-/** Tells the facts as they are now. */
+/** Reports the host's current facts. A server also reports the Nodes. */
 export const tellFacts = async (
   coordinator: TestCoordinator,
   host: ScriptedHost,
@@ -306,7 +315,7 @@ export const tellFacts = async (
   await coordinator.handlers.facts(session, factsOf(host), arrival('f'))
 }
 
-/** The Nodes of a cluster as a server tells them. */
+/** Builds the message in which a server reports its cluster's Nodes. */
 export const nodesOf = (nodes: ScriptedNodes): FromAgent<'nodes'> => ({
   reading: 1,
   part: 0,
@@ -314,10 +323,13 @@ export const nodesOf = (nodes: ScriptedNodes): FromAgent<'nodes'> => ({
   nodes: Object.entries(nodes).map(([name, { votes: _votes, ...node }]) => ({ name, ...node })),
 })
 
-/** What is in every snapshot of a scripted host. */
+/** The content of every snapshot of a scripted host. */
 export const SNAPSHOT_BYTES: Uint8Array = Buffer.alloc(4096, 'a')
 
-/** A whole snapshot as a host reports it, of 10 objects more than its place in the order of taking. */
+/**
+ * Builds the report of a complete snapshot. Its object count is 10 plus its index, so later snapshots have
+ * more.
+ */
 const snapshotOf = (
   name: string,
   about: {
@@ -342,7 +354,7 @@ const snapshotOf = (
   opens: true,
 })
 
-/** Members are numbered by their addresses, and the one that ends in 11 leads. */
+/** Member IDs are derived from addresses, and the member at 10.0.0.11 is the leader. */
 const etcdOf = (member: EtcdMember, ip: string): ToldFacts['etcd'] => {
   if (member === 'none') return null
   const role = member === 'learner' ? 'learner' : 'voter'
@@ -356,17 +368,17 @@ const etcdOf = (member: EtcdMember, ip: string): ToldFacts['etcd'] => {
   }
 }
 
-/** Without what steps are expected to bring about, but other hosts tell. */
+/** Drops the facts that steps predict but that only other hosts can report. */
 const toldOf = (facts: Truth): Truth =>
   Object.fromEntries(Object.entries(facts).filter(([name]) => Object.hasOwn(BARE_TOLD, name))) as Truth
 
-/** The message with the facts of a host; a server's names the nodes that it told before. */
+/** Builds a host's facts message. A server's message refers to the node list that it sent before. */
 export const factsOf = (host: ScriptedHost): FromAgent<'facts'> => {
   const own = toldOf(host.facts)
   const { k3s, snapshots, schedule, etcd } = own
   const isServer = k3s?.role === 'server'
   const facts: ToldFacts = {
-    ...BARE_TOLD, // as the wire fills in what an older agent does not tell
+    ...BARE_TOLD, // The wire schema fills in the same defaults for facts that an older agent doesn't report.
     ...own,
     k3s: k3s === null ? null : { restarts: 0, lastFatal: null, ...k3s },
     snapshots: Object.entries(snapshots)
@@ -389,7 +401,7 @@ export const factsOf = (host: ScriptedHost): FromAgent<'facts'> => {
   }
 }
 
-/** The inventory of a host: the same machine for all, but for the address. */
+/** Builds a host's inventory. All scripted hosts have the same hardware. */
 export const inventoryOf = (host: Pick<ScriptedHost, 'name' | 'ip' | 'volumes'>): Inventory => {
   const address = { iface: 'eth0', ip: host.ip, prefix: 24, dynamic: false }
   return {

@@ -1,13 +1,13 @@
 import { type Order, type OrderReport, tokensContextOf } from '@drover/protocol'
 import { fromText, sealSecret, toText, utf8 } from '@drover/protocol/node'
 
-/** Tokens as a server seals them for the coordinator in the result of an order. */
+/** Seals tokens for the coordinator, as a server does in an order's result. */
 export const sealTokens = async (order: Order, tokens: object | null): Promise<string> => {
   const key = fromText(order.answerTo ?? '') ?? new Uint8Array()
   return toText(await sealSecret(utf8(JSON.stringify(tokens)), tokensContextOf(order), key))
 }
 
-/** A report, with the cluster's tokens added if it ends the adoption of the first server. */
+/** Adds the cluster's sealed tokens to a report if it completes the adoption of the first server. */
 export const withAdoptedTokens = async (
   ledger: readonly Order[],
   report: OrderReport,

@@ -1,13 +1,13 @@
 import { call, type TestCall } from './call.ts'
 import type { TestCoordinator } from './coordinator.ts'
 
-/** The secret of a new link to the web page. */
+/** Creates a sign-in link for the web page and returns its secret. */
 export const linkFor = async (coordinator: TestCoordinator, token: string, wall = false): Promise<string> =>
   new URL(
     String((await call(coordinator, 'POST /api/v1/session-links', { token, body: { wall } })).json['url']),
   ).hash.slice(1)
 
-/** Signs in as the web page does; gives what that sends with each request. */
+/** Signs in as the web page does, and returns the headers that it sends with each request. */
 export const signIn = async (
   coordinator: TestCoordinator,
   token: string,

@@ -6,10 +6,10 @@ import { plainFacts } from '../wire/identity.ts'
 /** One message that the coordinator sent to a host. */
 export type SentMessage = { readonly t: string; readonly body: unknown }
 
-/** Sessions without sockets: what is sent is kept, and a host is connected or not as the test says. */
+/** A session hub without sockets. It records sent messages, and the test connects and disconnects hosts. */
 export type StubHub = Hub & {
   readonly sent: Map<string, SentMessage[]>
-  /** Codes that sessions were closed with, by host. */
+  /** The close codes of each host's sessions. */
   readonly closed: Map<string, number[]>
   readonly connect: (
     nodeId: string,
@@ -18,7 +18,7 @@ export type StubHub = Hub & {
   readonly disconnect: (nodeId: string) => HubSession | null
 }
 
-/** A hub to which nobody is connected. */
+/** Creates a stub hub with no sessions. */
 export const createStubHub = (now: () => number): StubHub => {
   const sessions = new Map<string, HubSession>()
   const sent: StubHub['sent'] = new Map()

@@ -10,27 +10,26 @@ import { step } from './drive.ts'
 import { type ScriptedHost, SNAPSHOT_BYTES } from './scripted-host.ts'
 import type { SiteWorld } from './use-site.ts'
 
-/** Snapshots with real dates on scripted servers, and their uploads. */
+/** Test helpers that create dated snapshots on scripted servers and upload them as backups. */
 export type Backups = {
-  /** These servers take a snapshot, dated now unless `at` says otherwise. */
+  /** Creates a snapshot on each server, dated `at` (default now). */
   readonly take: (name: string, hosts: readonly ScriptedHost[], at?: number) => void
-  /** A server no longer has these snapshots. */
+  /** Removes snapshots from a server. */
   readonly forget: (host: ScriptedHost, ...names: readonly string[]) => void
-  /** Seconds pass; the uploads that were ordered arrive, unless the host's script fails them. */
+  /** Advances time and completes the ordered uploads, unless the host's script fails them. */
   readonly pass: (seconds: number) => Promise<void>
-  /** A request of an admin, whatever the clock says. */
+  /** Sends an API request with a fresh admin token, so it works however far the clock has advanced. */
   readonly api: (line: Parameters<typeof call>[1], body?: unknown) => Promise<TestAnswer>
-  /** The cluster home as status, the web page and the metrics see it. */
+  /** Returns cluster `home` as status, the web page and the metrics see it. */
   readonly live: () => Promise<LiveCluster | undefined>
-  /** All clusters and hosts, as status reads them. */
+  /** Returns all clusters and hosts as status sees them. */
   readonly overview: () => Promise<Live>
 }
 
-/** The findings of a plan. */
+/** Returns the messages of the findings in a plan response. */
 export const findingsIn = ({ json }: TestAnswer): readonly Said[] =>
   (json['findings'] as { said: Said }[]).map(({ said }) => said)
 
-/** See {@link Backups}. */
 export const useBackups = (world: SiteWorld): Backups => {
   const dates = new Map<string, number>()
   const upload = async (host: ScriptedHost, order: Order): Promise<void> => {

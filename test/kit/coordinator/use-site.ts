@@ -3,25 +3,22 @@ import { call, type TestAnswer } from './call.ts'
 import { startTestCoordinator, type TestCoordinator } from './coordinator.ts'
 import { driveUntil, enrolSite, runState, type Site, SMALL } from './drive.ts'
 
-/** A coordinator with a site of its own, and what a person does with them. */
+/** A test coordinator with scripted hosts, and shortcuts for common operator actions. */
 export type SiteWorld = {
   coordinator: TestCoordinator
   site: Site
   admin: string
   readonly forecast: (spec?: string, cluster?: string) => Promise<TestAnswer>
   readonly approve: (forecast: TestAnswer) => Promise<TestAnswer>
-  /** Has the small spec approved and gives the id of its run. */
+  /** Plans and approves `SMALL_SPEC`, and returns the run's ID. */
   readonly begin: () => Promise<string>
-  /** Drives the site until the newest run is in this state. */
+  /** Advances the site until the latest run is in this state. */
   readonly until: (state: string) => Promise<void>
-  /** What hosts were told to do, host by host. */
+  /** Lists the orders that the hosts have started, grouped by host. */
   readonly ledger: () => string[]
 }
 
-/**
- * Makes one before each test of the file that calls it, with the hosts that `enrol` gives it, and removes it
- * afterwards.
- */
+/** Creates a site before each test of the calling file and removes it afterwards. `enrol` adds its hosts. */
 export const useSite = (enrol: (coordinator: TestCoordinator) => Promise<Site> = enrolSite): SiteWorld => {
   const world = {
     forecast: (spec = SMALL, cluster = 'home') =>

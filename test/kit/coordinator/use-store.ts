@@ -4,10 +4,10 @@ import { join } from 'node:path'
 import { afterEach, beforeEach } from 'vitest'
 import { type Opened, openSqlite } from '../../../packages/coordinator/src/store/sqlite/open.ts'
 
-/** A database in a folder of its own, anew for each test; `reopen` is the next start of a coordinator. */
+/** A fresh database in its own directory. `reopen` simulates a coordinator restart. */
 export type StoreFile = { folder: string; file: string; opened: Opened; readonly reopen: () => Promise<void> }
 
-/** Opens one before each test of the file that calls it, and removes it afterwards. */
+/** Opens a database before each test of the calling file and removes it afterwards. */
 export const useStore = (): StoreFile => {
   const world = {
     reopen: async () => {

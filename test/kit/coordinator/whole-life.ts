@@ -10,9 +10,9 @@ const START = 1_780_000_000_000
 const APART = 100_000
 
 /**
- * A cluster's whole life on a folder: two hosts enrol, a forecast is approved, the cluster comes up, its
- * kubeconfig is read, it is deleted. Where an earlier process was killed in the middle, what is left to do is
- * done. Returns the hosts' ledgers.
+ * Runs a full cluster lifecycle in a data directory: enrols two hosts, approves a plan, brings the cluster
+ * up, reads its kubeconfig and deletes it. Resumes if an earlier process was killed midway. Returns the
+ * orders that the hosts executed.
  */
 export const liveThrough = async (
   root: string,

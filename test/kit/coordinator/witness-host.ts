@@ -2,7 +2,7 @@ import { type AuditHead, type HostId, TO_AGENT } from '@drover/protocol'
 import { type AuditHeads, auditHeadsAt } from '../../../packages/agent/src/resident/audit-heads.ts'
 import type { TestCoordinator } from './coordinator.ts'
 
-/** Has a connected host keep heads of the audit log in this file, as a Drover agent does. */
+/** Makes a connected host store audit log heads in the file `path`, like a Drover agent. */
 export const letWitness = (
   { hub, handlers }: TestCoordinator,
   id: HostId,

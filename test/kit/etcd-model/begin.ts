@@ -1,22 +1,24 @@
-/** What a starting server finds: on its disk, and in its settings. */
+/** The disk state and settings that determine how a k3s server starts. */
 export type Found = {
-  /** Its etcd has begun: the member's write-ahead log is there. */
+  /** True if etcd has run before, which means the member's write-ahead log exists. */
   readonly begun: boolean
-  /** Its member was taken out of the cluster while k3s ran. */
+  /** True if the member was removed from the cluster while k3s was running. */
   readonly tombstone: boolean
-  /** The settings name a server to join by. */
+  /** True if the settings name a server to join. */
   readonly joins: boolean
-  /** The settings ask for a new cluster on etcd. */
+  /** True if the settings have `cluster-init`. */
   readonly inits: boolean
 }
 
 /**
- * How a server begins: as the member that it is, as a new member in the place of one that was taken out, not
- * at all, as a new member, as the first of a cluster (which takes over what is in SQLite), or on SQLite.
+ * How a k3s server starts: as an existing `member`, by a `rejoin` after its removal, not at all (`refuse`),
+ * by a first `join`, as a new etcd cluster that imports any SQLite data (`create`), or on `sqlite`.
  */
 export type Beginning = 'member' | 'rejoin' | 'refuse' | 'join' | 'create' | 'sqlite'
 
-/** etcd that has begun wins over every setting, and a server to join by over a new cluster. */
+/**
+ * Existing etcd data takes precedence over all settings, and joining takes precedence over `cluster-init`.
+ */
 export const beginningOf = ({ begun, tombstone, joins, inits }: Found): Beginning => {
   if (begun && !tombstone) return 'member'
   if (begun) return joins ? 'rejoin' : 'refuse'

@@ -1,28 +1,31 @@
 import { type EtcdMember, quorumOf, votersOf } from './member.ts'
 import { type Refusal, REFUSALS } from './refusals.ts'
 
-/** A member as the leader sees it at the moment at which it is to change something. */
+/** A member as the etcd leader sees it when it evaluates a membership change. */
 export type SeenMember = Pick<EtcdMember, 'id' | 'name' | 'learner'> & {
-  /** A learner that has caught up with the leader. */
+  /** True if a learner has caught up with the leader. */
   readonly synced: boolean
-  /** For how long the leader has been connected to it, Infinity for itself; null: it is not. */
+  /**
+   * How long the leader has been connected to the member. Infinity for the leader itself, and null if
+   * disconnected.
+   */
   readonly connectedMs: number | null
 }
 
-/** A member counts as healthy once it has been connected for so long. */
+/** A member counts as healthy once it has been connected for this long. */
 const STEADY_AFTER = 5_000
 
 const isSteady = ({ connectedMs }: SeenMember): boolean => connectedMs !== null && connectedMs >= STEADY_AFTER
 
 const isStarted = ({ name }: SeenMember): boolean => name !== ''
 
-/** What speaks against another learner: a voter that is away, or a learner that is there already. */
+/** Returns why etcd would refuse a new learner (an unhealthy voter or an existing learner), or null. */
 export const againstAdding = (members: readonly SeenMember[]): Refusal | null => {
   if (!votersOf(members).every(isSteady)) return REFUSALS.unhealthy
   return members.some(({ learner }) => learner) ? REFUSALS.tooManyLearners : null
 }
 
-/** What speaks against the vote of a member. */
+/** Returns why etcd would refuse to promote a member, or null. */
 export const againstPromoting = (members: readonly SeenMember[], id: string): Refusal | null => {
   const member = members.find((one) => one.id === id)
   if (member === undefined) return REFUSALS.noMember
@@ -32,7 +35,10 @@ export const againstPromoting = (members: readonly SeenMember[], id: string): Re
   return voters.filter(isStarted).length + 1 < quorumOf(voters.length + 1) ? REFUSALS.tooFewStarted : null
 }
 
-/** What speaks against the end of a member; who is away is no part of the quorum and may always go. */
+/**
+ * Returns why etcd would refuse to remove a member, or null. Removing a disconnected member skips the health
+ * check, because it doesn't contribute to quorum.
+ */
 export const againstRemoving = (members: readonly SeenMember[], id: string): Refusal | null => {
   const member = members.find((one) => one.id === id)
   if (member === undefined) return REFUSALS.noMember

@@ -18,7 +18,7 @@ const ASKED: Asked = {
   keys: ['/registry/a', '/other', '/registry/b'],
 }
 
-/** The agent's own way to ask, so that both understand each other. */
+/** Uses the agent's real etcd client, which checks that the client and the model are compatible. */
 const by = (asked: Asked) =>
   etcdBy(async ({ url, body = '' }: LoopbackRequest): Promise<Answer> => {
     const { protocol, pathname } = new URL(url)

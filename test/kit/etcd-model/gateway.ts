@@ -2,17 +2,17 @@ import { clientUrl, type EtcdMember, peerUrl } from './member.ts'
 import { type RangeAsked, rangeIn } from './range.ts'
 import { type Refusal, REFUSALS } from './refusals.ts'
 
-/** An answer over HTTP; null: none comes in time. */
+/** An HTTP response, or null if the request times out. */
 export type Answer = { readonly status: number; readonly body: string } | null
 
-/** A member that is asked, and what it has. */
+/** The state of the etcd member that handles a request. */
 export type Asked = {
-  /** The id of the member itself. */
+  /** The member's own ID. */
   readonly id: string
   readonly members: readonly EtcdMember[]
-  /** The id of the leader that it hears; null: of none. */
+  /** The ID of the member's leader, or null if it has none. */
   readonly leader: string | null
-  /** The keys in it, in the order in which they were made. */
+  /** The stored keys, in creation order. */
   readonly keys: readonly string[]
 }
 
@@ -23,7 +23,7 @@ const refused = ({ status, code, message }: Refusal): Answer => ({
   body: JSON.stringify({ code, message, details: [] }),
 })
 
-/** The gateway leaves out what is empty or false. */
+/** The gateway omits empty and false fields. */
 const shown = ({ id, name, ip, learner }: EtcdMember): object => ({
   ID: id,
   ...(name === '' ? {} : { name }),
@@ -32,7 +32,7 @@ const shown = ({ id, name, ip, learner }: EtcdMember): object => ({
   ...(learner ? { isLearner: true } : {}),
 })
 
-/** The answer to a request that changes members: who there is then, or why not. */
+/** Builds the response to a membership change: the new member list, or the refusal. */
 export const answerChange = (outcome: Refusal | readonly EtcdMember[]): Answer =>
   'message' in outcome ? refused(outcome) : ok({ members: outcome.map(shown) })
 
@@ -44,7 +44,7 @@ const answerStatus = ({ leader, keys }: Asked, { id, learner }: EtcdMember): Ans
     ...(learner ? { isLearner: true } : {}),
   })
 
-/** Without a leader a member answers only what it may answer alone. */
+/** Without a leader, a member only serves serializable reads. */
 const answerRange = ({ leader, keys }: Asked, range: RangeAsked, learner: boolean): Answer => {
   if (range.serializable === true) return ok(rangeIn(keys, range))
   if (learner) return refused(REFUSALS.isLearner)
@@ -52,8 +52,8 @@ const answerRange = ({ leader, keys }: Asked, range: RangeAsked, learner: boolea
 }
 
 /**
- * What a member's gateway on 2382 says when it is asked something; a learner says little, and who is no
- * member nothing.
+ * Simulates a member's gRPC gateway on port 2382. A learner refuses most requests, and a removed member
+ * doesn't respond.
  */
 export const askGateway = (asked: Asked, path: string, body: string): Answer => {
   const own = asked.members.find(({ id }) => id === asked.id)
@@ -66,7 +66,7 @@ export const askGateway = (asked: Asked, path: string, body: string): Answer => 
     : ok({ header: { member_id: own.id }, members: asked.members.map(shown) })
 }
 
-/** What a member says on 2381: it is healthy while it hears a leader. */
+/** Simulates a member's health endpoint on port 2381. A member is healthy while it has a leader. */
 export const askHealth = (hearsLeader: boolean): Answer => ({
   status: hearsLeader ? 200 : 503,
   body: JSON.stringify({ health: String(hearsLeader), reason: hearsLeader ? '' : 'RAFT NO LEADER' }),

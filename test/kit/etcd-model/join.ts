@@ -1,12 +1,11 @@
 import { type EtcdMember, nodeOf } from './member.ts'
 import { REFUSALS } from './refusals.ts'
 
-/** A server that wants to be a member. */
 export type Joiner = { readonly node: string; readonly name: string; readonly ip: string }
 
 /**
- * What a joining k3s makes of the member list: it is there already, as after a start that was cut short;
- * another member has its Node's name; or it asks to be added.
+ * Decides how a joining k3s reads the member list: it is already a `member` (as after an interrupted start),
+ * another member has a `duplicate` node name, or it is `new` and asks to be added.
  */
 export const joinBy = (
   members: readonly Pick<EtcdMember, 'name' | 'ip'>[],
@@ -24,5 +23,5 @@ const WAITED: readonly string[] = [
   REFUSALS.tooFewStarted.message,
 ]
 
-/** True where a joining k3s asks again a second later; any other refusal ends it. */
+/** True if a joining k3s retries a second after this refusal. Any other refusal makes it exit. */
 export const isWaitedOut = (message: string): boolean => WAITED.includes(message)

@@ -1,10 +1,13 @@
-/** So often k3s on the leader looks after the learners, in ms. */
+/** How often k3s on the etcd leader checks the learners. */
 export const LOOKS_EVERY = 15_000
 
-/** A learner that has not moved for so long is taken out. */
+/** A learner that makes no progress for this long is removed. */
 const STALLED_AFTER = 300_000
 
-/** What k3s on the leader does about a learner when it looks; `stillMs`: for how long that has not moved. */
+/**
+ * Decides what k3s on the etcd leader does with a learner. `stillMs` is how long the learner has made no
+ * progress.
+ */
 export const careFor = ({
   synced,
   stillMs,

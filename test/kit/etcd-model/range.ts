@@ -1,16 +1,16 @@
-/** What /v3/kv/range is asked, keys in base64; `revision` 0 or none: now. */
+/** A request to /v3/kv/range, with keys in base64. A `revision` of 0 or none means the current revision. */
 export type RangeAsked = {
   readonly key: string
   readonly range_end?: string
   readonly revision?: string
   readonly count_only?: boolean
-  /** The member may answer alone, as far as it is. */
+  /** Allows the member to answer from its local, possibly stale, data. */
   readonly serializable?: boolean
 }
 
 const decoded = (base64: string): string => Buffer.from(base64, 'base64').toString()
 
-/** The answer from keys in the order in which they were made, each of which made one revision. */
+/** Evaluates a range request. `keys` are in creation order, and each one accounts for one revision. */
 export const rangeIn = (keys: readonly string[], asked: RangeAsked): object => {
   const { range_end: end, revision = '0', count_only: isCount = false } = asked
   const [from, to] = [decoded(asked.key), end === undefined ? null : decoded(end)]

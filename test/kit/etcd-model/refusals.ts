@@ -1,19 +1,19 @@
-/** What etcd refuses with: the status of its JSON gateway, the code of gRPC, its words. */
+/** An etcd error: the gateway's HTTP status, the gRPC code and the message. */
 export type Refusal = { readonly status: number; readonly code: number; readonly message: string }
 
-/** A request that the state of the cluster is against; the gateway of etcd 3.4 gives 412 for it. */
+/** The cluster's state doesn't allow the request. The etcd 3.4 gateway returns 412 for this. */
 const against = (message: string): Refusal => ({ status: 400, code: 9, message: `etcdserver: ${message}` })
 
-/** It may be granted later. */
+/** The request may succeed later. */
 const notNow = (message: string): Refusal => ({ status: 503, code: 14, message: `etcdserver: ${message}` })
 
-/** What a change of members, or a question to a learner, is refused with. */
+/** The errors that etcd returns for membership changes and for requests to a learner. */
 export const REFUSALS = {
   noMember: { status: 404, code: 5, message: 'etcdserver: member not found' },
   isVoter: against('can only promote a learner member'),
   notInSync: against('can only promote a learner member which is in sync with leader'),
   tooManyLearners: against('too many learner members in cluster'),
-  /** etcd gives it no code of its own. */
+  /** etcd has no specific gRPC code for this error. */
   tooFewStarted: {
     status: 500,
     code: 2,

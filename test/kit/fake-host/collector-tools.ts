@@ -8,7 +8,10 @@ import type { CollectorTools } from '../../../packages/agent/src/inventory/colle
 import { createFakeHost } from './fake-host.ts'
 import { changeWorld, unitOf } from './world.ts'
 
-/** What an inventory is read with, on a host with these files, where these units run; gone after the test. */
+/**
+ * Creates inventory collector tools for a fake host with the given files and running units. The host is
+ * removed after the test.
+ */
 export const toolsWith = async (
   files: Readonly<Record<string, string>>,
   ...running: readonly string[]

@@ -33,13 +33,12 @@ import { simReload, simUnit, simUnitDo } from './sim-systemd.ts'
 import { runUfw } from './sim-ufw.ts'
 import { changeWorld, readWorld, type SimWorld, unitOf } from './world.ts'
 
-/** What a fake host is made of. */
 export type FakeHostOptions = {
-  /** The folder that stands for `/`. */
+  /** The directory that acts as `/`. */
   readonly root: string
-  /** What origins have by URL. */
+  /** Returns the bytes served at a download URL. */
   readonly origin?: (url: string) => Uint8Array | null
-  /** Answers in the place of its k3s and etcd; undefined leaves it to them. */
+  /** Overrides responses from the host's k3s and etcd. Return undefined to use the simulated response. */
   readonly answer?: (request: LoopbackRequest) => LoopbackAnswer | null | undefined
 }
 
@@ -66,7 +65,10 @@ const download = async (
   return { bytes: bytes.length, sha256: createHash('sha256').update(bytes).digest('hex') }
 }
 
-/** A coordinator that nothing stops; what it has of a copy is kept in the world. */
+/**
+ * Simulates a coordinator whose uploads never fail. The upload progress is stored in the host's simulated
+ * state.
+ */
 const uploadedTo = (root: string, url: string): CopyStanding => {
   const { bytes, total } = readWorld(root).uploads[url] ?? { bytes: 0, total: 1 }
   return { bytes, total, whole: bytes === total }
@@ -90,7 +92,7 @@ const upload = (root: string, { url, from, sealer }: Upload): { sent: number } =
 
 type Ran = { readonly tool: string; readonly args: readonly string[]; readonly stdin: string }
 
-/** What k3s brings does the same as what the host has. */
+/** Tools bundled with k3s behave the same as the host's own. */
 const plainName = (tool: string): string => tool.replace(/^k3s\//, '')
 
 const hasTool = (root: string, tool: string): boolean =>
@@ -119,7 +121,7 @@ const runNft = (root: string, world: SimWorld, args: readonly string[]): RunResu
   return { ...ok, code: stderr === '' ? 0 : 1, stderr }
 }
 
-/** What the packages for Longhorn bring. */
+/** The files that the Longhorn prerequisite packages install. */
 const INSTALLED = ['/usr/sbin/iscsid', '/usr/sbin/mount.nfs', '/etc/systemd/system/iscsid.service']
 
 const runUnit = (root: string, world: SimWorld, args: readonly string[]): void => {
@@ -150,7 +152,7 @@ const runIp = (root: string, args: readonly string[]): void => {
   if (args[2] === 'delete') dropServiceRoute(root)
 }
 
-/** Asks the k3s of the host, and its etcd: nobody answers while it does not run. */
+/** Sends requests to the host's simulated k3s and etcd. Nothing responds while k3s is down. */
 const loopbackOf =
   ({ root, answer }: FakeHostOptions): Loopback =>
   async (request) => {
@@ -175,9 +177,9 @@ const logIn = (root: string, name: string, after: string): LogLines => {
 }
 
 /**
- * A host that is a folder: files are real files (through the same code as on a real host), systemd and k3s
- * are simulated just far enough for the steps. Its state lies beside the folder, so killing the process is
- * like killing it on a host.
+ * Creates a fake host in a directory. Files are real and use the production code, while systemd and k3s are
+ * simulated just enough for the steps. The simulated state is stored next to the directory, so it survives a
+ * killed process as it would on a real host.
  */
 export const createFakeHost = (options: FakeHostOptions): HostWriter => {
   const { root } = options
@@ -230,13 +232,16 @@ export const createFakeHost = (options: FakeHostOptions): HostWriter => {
   })
 }
 
-/** Has k3s print this line and stay down from now on; null lets it come up. */
+/** Makes k3s log this line and fail to start from now on. Pass null to let it start again. */
 export const setStartFault = (root: string, line: string | null): void =>
   changeWorld(root, (world) => {
     world.startFault = line
   })
 
-/** The time of what is staged is over: the kernel lets go, or PID 1 runs what its timer was given. */
+/**
+ * Ends the firewall trial, either by the kernel expiring the staged rules or by systemd running the rollback
+ * timer.
+ */
 export const passWindow = (root: string, by: 'kernel' | 'timer'): void =>
   changeWorld(root, (world) => {
     if (by === 'kernel') return expireArmed(world)
@@ -246,16 +251,16 @@ export const passWindow = (root: string, by: 'kernel' | 'timer'): void =>
     }
   })
 
-/** Somebody else runs `nft flush ruleset`. */
+/** Simulates another program running `nft flush ruleset`. */
 export const flushRules = (root: string): void =>
   changeWorld(root, (world) => {
     world.nft = null
   })
 
-/** What k3s did on the host so far, in order. */
+/** Returns the ordered record of what the simulated k3s has done on the host. */
 export const ledgerOf = (root: string): readonly string[] => readWorld(root).ledger
 
-/** Cuts the power and boots again: what is enabled starts by itself, with another invocation. */
+/** Simulates a power cut and reboot. Enabled units start again, with new invocation IDs. */
 export const powerCycle = (root: string): void => {
   const enabled = [FIREWALL.unit, ROUTE.unit, VIP.unit, 'k3s', 'k3s-agent'].filter(
     (name) => readWorld(root).units[name]?.enabled === true,
@@ -277,6 +282,6 @@ export const powerCycle = (root: string): void => {
   for (const name of enabled) simUnitDo(root, 'start', name)
 }
 
-/** A file that the fake host takes for a k3s of this version. */
+/** Returns file content that the fake host treats as a k3s binary of this version. */
 export const fakeBinary = (version: string): Uint8Array =>
   new TextEncoder().encode(`k3s ${version}\n${K3S.binary}\n`)

@@ -1,6 +1,6 @@
 import type { UnitState } from '@drover/agent'
 
-/** What systemd tells of a unit that it does not know. */
+/** The state that systemd reports for a unit that doesn't exist. */
 export const NO_UNIT: UnitState = {
   load: 'not-found',
   active: 'inactive',

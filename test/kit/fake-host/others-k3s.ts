@@ -29,8 +29,8 @@ const OURS = [
 ]
 
 /**
- * Makes the k3s that runs on a simulated host look as if k3s's own installer had put it there: its files, and
- * no mark of Drover.
+ * Makes a fake host's k3s look as if the upstream installer had set it up, with the installer's files and
+ * none of Drover's.
  */
 export const putOthersK3s = (root: string): void => {
   for (const path of OURS) rmSync(`${root}${path}`, { force: true })
@@ -47,7 +47,7 @@ export const putOthersK3s = (root: string): void => {
   simReload(root)
 }
 
-/** Leaves the files that Drover 0.1.0 wrote when it adopted a k3s with `--kubelet-arg=--max-pods=77`. */
+/** Writes the files that Drover 0.1.0 produced when it adopted a k3s with `--kubelet-arg=--max-pods=77`. */
 export const putDamagedSettings = (root: string): void => {
   mkdirSync(`${root}${K3S.beforeDrover}`, { recursive: true })
   writeFileSync(`${root}${K3S.beforeDrover}/config.yaml`, 'kubelet-arg: ["--max-pods=77"]\n')

@@ -1,3 +1,6 @@
-/** A value of k3s's settings, as Drover writes them: one a line; empty where there is none. */
+/**
+ * Reads a value from a k3s config as Drover writes it, with one setting per line. Returns an empty string if
+ * the key is missing.
+ */
 export const settingOf = (text: string, key: string): string =>
   new RegExp(`^"?${key}"?: *"?([^"\\n]+)"?$`, 'm').exec(text)?.[1] ?? ''

@@ -10,9 +10,9 @@ import { settingOf } from './setting-of.ts'
 import { changeWorld, readWorld, type SimWorld } from './world.ts'
 
 /**
- * The etcd of a simulated host: its own member, all of them, and a server that joins: in so many looks it is
- * there, after so many refusals in sync; its keys in the order in which they were made. `cut`: k3s ended
- * while it moved objects here.
+ * The etcd of a fake host, with `keys` in creation order. `coming` is a joining server that appears after
+ * `looks` polls and is in sync after `refusals` refused promotions. `cut` is true if k3s died while migrating
+ * objects to etcd.
  */
 export type SimEtcd = {
   id: string
@@ -24,12 +24,14 @@ export type SimEtcd = {
 }
 
 const DATA = `${K3S.data}/server/db/etcd/member/snap/db`
-/** Its pages: etcd has whole ones. */
+/** An etcd database always consists of complete pages. */
 const PAGES = Buffer.alloc(8 * 512, 'page')
 
 const TLS = ['server-ca.crt', 'client.crt', 'client.key'].map((name) => `${K3S.data}/server/tls/etcd/${name}`)
 
-/** A server's etcd begins: its folder, the certificates to ask it by, and itself as a member that votes. */
+/**
+ * Initializes a server's etcd: creates its data directory and client certificates, and adds it as a voter.
+ */
 export const makeMember = (root: string, world: SimWorld, dropIn: string): void => {
   mkdirSync(`${root}${K3S.data}/server/db/etcd/member/wal`, { recursive: true, mode: 0o700 })
   mkdirSync(`${root}${K3S.data}/server/db/etcd/member/snap`, { recursive: true, mode: 0o700 })
@@ -46,8 +48,8 @@ export const makeMember = (root: string, world: SimWorld, dropIn: string): void 
 }
 
 /**
- * A server joins the etcd of this host: it is a learner after two looks, and in sync once it was refused
- * once.
+ * Simulates a server joining this host's etcd. It appears as a learner after two polls, and is in sync after
+ * one refused promotion.
  */
 export const joinEtcd = (root: string, member: Omit<EtcdMember, 'learner'>): void =>
   changeWorld(root, ({ etcd }) => {
@@ -61,7 +63,10 @@ const pass = (etcd: SimEtcd): void => {
   if (looks <= 0) etcd.members.push({ id, name, ip, learner })
 }
 
-/** What the etcd of a simulated host answers to a request, if it is its; a look at its members lets time pass. */
+/**
+ * Handles a request to a fake host's etcd, or returns null if etcd wouldn't answer it. Listing the members
+ * advances a pending join.
+ */
 export const askEtcd = (root: string, request: LoopbackRequest): LoopbackAnswer | null => {
   const { port, pathname, protocol } = new URL(request.url)
   const { etcd } = readWorld(root)
@@ -76,7 +81,7 @@ export const askEtcd = (root: string, request: LoopbackRequest): LoopbackAnswer 
   return askGateway(asked(readWorld(root).etcd ?? etcd, pathname), pathname, request.body)
 }
 
-/** A member that is not healthy knows its leader, and a read that the leader has to agree to does not come. */
+/** An unhealthy member still knows its leader, but its linearizable reads time out. */
 const asked = ({ id, members, keys, healthy }: SimEtcd, path: string): Asked => ({
   id,
   members,
@@ -84,7 +89,7 @@ const asked = ({ id, members, keys, healthy }: SimEtcd, path: string): Asked => 
   leader: healthy || !path.endsWith('/range') ? (votersOf(members)[0]?.id ?? null) : null,
 })
 
-/** The etcd of a simulated host gives a copy of its data, with their SHA-256 behind them. */
+/** Writes a snapshot of the fake host's etcd: the data followed by its SHA-256. */
 export const copyMember = (root: string, { to, onBytes }: MemberCopy): number => {
   if (readWorld(root).units['k3s']?.active !== 'active' || !existsSync(`${root}${DATA}`))
     throw new DroverError('etcd.copy', "etcd on this host isn't responding")
@@ -102,7 +107,7 @@ const seen = ({ members, coming }: SimEtcd): readonly SeenMember[] =>
     connectedMs: Infinity,
   }))
 
-/** A change of members, and what speaks against it. */
+/** A membership change and its precondition check. */
 type Change = {
   readonly kind: 'promote' | 'remove'
   readonly against: (members: readonly SeenMember[], id: string) => Refusal | null
@@ -122,7 +127,6 @@ const change = (root: string, id: string, { kind, against, make }: Change): Loop
     return answerChange(etcd.members)
   })
 
-/** Gives a learner of the simulated etcd its vote. */
 export const promoteLearner = (root: string, id: string): LoopbackAnswer | null =>
   change(root, id, {
     kind: 'promote',
@@ -132,7 +136,6 @@ export const promoteLearner = (root: string, id: string): LoopbackAnswer | null 
     },
   })
 
-/** Takes a member out of the simulated etcd. */
 export const takeOut = (root: string, id: string): LoopbackAnswer | null =>
   change(root, id, {
     kind: 'remove',

@@ -18,8 +18,8 @@ const KUBECONFIG = renderKubeconfig({ url: 'https://127.0.0.1:6443', ca: 'ca', c
 const SHIM = `${K3S.data}/data/0a1b2c/bin/containerd-shim-runc-v2`
 
 /**
- * What a k3s leaves on its host that is no datastore: kubelet's folders, a pod's shim, mounts, links, packet
- * rules.
+ * Creates what a running k3s leaves on a host besides its datastore: kubelet directories, a pod's shim,
+ * mounts, links and iptables rules.
  */
 const leaveTraces = (root: string, world: SimWorld): void => {
   put(root, SHIM, 'shim')
@@ -48,8 +48,7 @@ const leaveTraces = (root: string, world: SimWorld): void => {
 }
 
 /**
- * A datastore of kine as it is when nobody has it open: three objects, of which one was deleted, and one that
- * is no object.
+ * Creates a closed kine database with three objects, one of them deleted, and one row that isn't an object.
  */
 const makeDatabase = (folder: string): void => {
   mkdirSync(folder, { recursive: true, mode: 0o700 })
@@ -63,8 +62,8 @@ const makeDatabase = (folder: string): void => {
 const DB = `${K3S.data}/server/db`
 
 /**
- * k3s's own move is over: each object is in etcd, and the file has another name. Where k3s was stopped
- * meanwhile nothing of it is made up for.
+ * Completes k3s's migration from SQLite: all objects are in etcd and the SQLite file is renamed. An
+ * interrupted migration is never resumed.
  */
 const endMove = (root: string, world: SimWorld): void => {
   if (world.etcd === null || !existsSync(`${root}${DB}/state.db`) || !existsSync(`${root}${DB}/etcd/member`))
@@ -81,14 +80,14 @@ const endMove = (root: string, world: SimWorld): void => {
 const LIVE =
   "SELECT DISTINCT name FROM kine AS k WHERE name LIKE '/registry/%' AND (SELECT deleted FROM kine WHERE name = k.name ORDER BY id DESC LIMIT 1) = 0"
 
-/** An etcd in which a move has not ended is taken for whole by the next start. */
+/** Marks a running migration as interrupted. The next start treats the incomplete etcd as complete. */
 export const cutMove = (root: string, world: SimWorld): void => {
   if (world.etcd !== null && existsSync(`${root}${DB}/state.db`)) world.etcd.cut = true
 }
 
 /**
- * What a server makes at its start. Where there is a datastore already, that is an etcd beside SQLite, into
- * which all is moved before k3s is up.
+ * Creates a server's datastore at startup. If a SQLite datastore exists already, this creates the etcd that
+ * k3s migrates to before it is up.
  */
 const initialise = (root: string, world: SimWorld): void => {
   const dropIn = readFileSync(`${root}${K3S.dropIn}`, 'utf8')
@@ -107,13 +106,16 @@ const initialise = (root: string, world: SimWorld): void => {
   put(root, `${K3S.data}/server/tls/server-ca.crt`, 'ca')
 }
 
-/** A k3s process begins: what it writes at once. */
+/** Simulates what a k3s process writes immediately after it starts. */
 export const beginK3s = (root: string, world: SimWorld, name: string): void => {
   world.ledger.push(name === 'k3s' ? 'start server' : 'start agent')
   if (name === 'k3s') initialise(root, world)
 }
 
-/** A k3s is up: its kubeconfig and its traces are there, and the unit's ExecStartPost has left its mark. */
+/**
+ * Simulates k3s becoming ready: writes its kubeconfig, its runtime files and the marker from the unit's
+ * ExecStartPost.
+ */
 export const finishK3s = (root: string, world: SimWorld, name: string): void => {
   if (name === 'k3s') {
     endMove(root, world)
@@ -124,8 +126,8 @@ export const finishK3s = (root: string, world: SimWorld, name: string): void => 
 }
 
 /**
- * Whether the fault of the world keeps this k3s down: a cut first start is cured once its data is out of the
- * way.
+ * True if the injected start fault stops k3s from starting. An interrupted first start recovers once its data
+ * has been moved away.
  */
 export const isKeptDown = (root: string, world: SimWorld): boolean => {
   if (world.startFault === null) return false
@@ -141,6 +143,6 @@ const cured = (root: string, world: SimWorld): boolean => {
   return isFresh
 }
 
-/** Takes a link of the simulated host away. */
+/** Deletes a network link of the fake host. */
 export const deleteLink = (root: string, name: string): void =>
   rmSync(`${root}/sys/class/net/${name}`, { recursive: true, force: true })

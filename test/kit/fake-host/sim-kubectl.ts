@@ -16,7 +16,7 @@ const setCordon = (world: SimWorld, node: string, on: boolean): void => {
   world.nodes[node] = on
 }
 
-/** Force leaves nothing that could hold a pod. */
+/** A forced drain ignores everything that could block an eviction. */
 const drain = (world: SimWorld, node: string, isForced: boolean): RunResult => {
   setCordon(world, node, true)
   if (isForced) world.drainWords = []
@@ -31,14 +31,14 @@ const erase = (world: SimWorld, type: string, name: string): RunResult => {
   return ran(0, `node "${name}" deleted\n`)
 }
 
-/** k3s unpacks itself where any of its programs is used for the first time. */
+/** k3s unpacks itself the first time any of its programs runs. */
 const unpack = (root: string): void => {
   const data = `${root}${K3S.data}/data`
   mkdirSync(`${data}/0a1b2c/bin`, { recursive: true })
   if (!existsSync(`${data}/current`)) symlinkSync('0a1b2c', `${data}/current`)
 }
 
-/** The one label that Drover gives a Node. */
+/** Adds or removes Drover's drained label on a Node. */
 const label = (world: SimWorld, node: string, change: string): RunResult => {
   world.marked = [...world.marked.filter((one) => one !== node), ...(change.endsWith('-') ? [] : [node])]
   world.ledger.push(`label ${node} ${change}`)
@@ -52,15 +52,15 @@ const patch = (world: SimWorld, node: string, change: string): RunResult => {
 }
 
 /**
- * The kubectl of a simulated host: its version, drain, uncordon, label, patch and delete of Nodes;
- * PodDisruptionBudgets that leave no room.
+ * Simulates kubectl on a fake host. It supports version, drain, uncordon, label, patch and delete for Nodes,
+ * and lists pods and PodDisruptionBudgets.
  */
 export const runKubectl = (root: string, args: readonly string[]): RunResult => {
   unpack(root)
   return args[0] === 'version' ? ran(0, 'Client Version: v1.36.2+k3s1\n') : answer(root, args)
 }
 
-/** One pod, its budget without room, another with some; in the columns that the step asks for. */
+/** One pod, one exhausted budget and one budget with room, in the columns that the drain step requests. */
 const LISTS: Readonly<Record<string, string>> = {
   pods: 'default/web-1\tRunning\tReplicaSet\tcache\t\t{"app":"web"}\n',
   poddisruptionbudgets:
@@ -86,7 +86,7 @@ const changeNode = (world: SimWorld, [verb, ...words]: readonly string[]): RunRe
   return ran(0, `node/${node} ${String(verb)}ed\n`)
 }
 
-/** What the API of a simulated host answers to its administrator. */
+/** Handles an admin request to a fake host's Kubernetes API. */
 export const askApi = (root: string, url: string): LoopbackAnswer => {
   if (url.includes('/apis/longhorn.io/')) return { status: 404, body: '404 page not found\n' }
   const [, node] = /\/api\/v1\/nodes\/([^/]+)$/.exec(url) ?? []

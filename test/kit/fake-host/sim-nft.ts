@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import type { Json } from '@drover/protocol'
 import type { SimWorld } from './world.ts'
 
-/** The table of Drover as a simulated kernel holds it; no other table is simulated. */
+/** Drover's nftables table in the simulated kernel. No other table is simulated. */
 export type SimTable = {
   chains: Record<string, Json>
   sets: Record<string, { readonly set: Json; elem: Json[] }>
@@ -85,7 +85,10 @@ const step = (table: SimTable | null, command: Command): SimTable | null => {
   return command.delete?.table === undefined ? changeTable(table, command) : null
 }
 
-/** `nft -j -f FILE`: all of the file's commands, or none; gives what nft would say of a failure. */
+/**
+ * Simulates `nft -j -f FILE`, which applies all commands or none. Returns nft's error text, or an empty
+ * string on success.
+ */
 export const loadNft = (root: string, world: SimWorld, path: string): string => {
   if (!existsSync(`${root}${path}`)) return `Error: Could not open file "${path}"`
   const { nftables } = JSON.parse(readFileSync(`${root}${path}`, 'utf8')) as { nftables: Command[] }
@@ -97,7 +100,7 @@ export const loadNft = (root: string, world: SimWorld, path: string): string => 
   }
 }
 
-/** `nft -j list …`: the table, or the base chains and rules of others that the world was given. */
+/** Simulates `nft -j list …` for Drover's table, or for the foreign chains that the test configured. */
 export const listNft = (world: SimWorld, args: readonly string[]): string | null => {
   if (args[2] !== 'table')
     return JSON.stringify({ nftables: args[2] === 'chains' ? world.foreignChains : [] })
@@ -111,7 +114,7 @@ export const listNft = (world: SimWorld, args: readonly string[]): string | null
   return JSON.stringify({ nftables: [{ metainfo: {} }, ...shown] })
 }
 
-/** The kernel's time for what is staged is over. */
+/** Simulates the kernel timeout that deactivates staged rules. */
 export const expireArmed = (world: SimWorld): void => {
   const armed = world.nft?.sets['armed']
   if (armed !== undefined) armed.elem = []

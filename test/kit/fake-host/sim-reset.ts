@@ -8,13 +8,13 @@ import { type SimUnit, type SimWorld, unitOf } from './world.ts'
 
 const DB = `${K3S.data}/server/db`
 
-/** True for the unit in which k3s makes a cluster of one member out of a snapshot. */
+/** True for the transient unit in which k3s restores a snapshot into a single-member cluster. */
 export const isReset = (name: string): boolean => name.startsWith('drover-k3s-reset-')
 
 const say = (unit: SimUnit, level: string, text: string): void =>
   void unit.log.push(`time="t" level=${level} msg="${text}"`)
 
-/** Begins `k3s server --cluster-reset`; its data are there when somebody looks at the unit. */
+/** Starts `k3s server --cluster-reset`. The restored data appears when the unit is next polled. */
 export const beginReset = (world: SimWorld, unit: string, command: readonly string[]): void => {
   delete world.units[unit]
   world.ledger.push('reset')
@@ -47,10 +47,7 @@ const faultOf = (root: string, snapshot: string): string | null => {
   return existsSync(`${root}${snapshot}`) ? null : noSnapshot(snapshot)
 }
 
-/**
- * Time passes: the command ends, badly where a token or the snapshot is not there or the world has a fault
- * for it.
- */
+/** Ends the reset. It fails if the token or snapshot is missing, or if a fault was injected. */
 const pass = (root: string, world: SimWorld, unit: SimUnit): void => {
   const snapshot = unit.read ?? ''
   const fault = faultOf(root, snapshot) ?? world.resetFault
@@ -60,7 +57,7 @@ const pass = (root: string, world: SimWorld, unit: SimUnit): void => {
   if (fault !== null) say(unit, 'fatal', fault)
 }
 
-/** The state of the unit, seen once; it has ended by the next look. */
+/** Returns the reset unit's state. The unit has finished by the next poll. */
 export const simReset = (root: string, world: SimWorld, name: string): UnitState => {
   const unit = world.units[name]
   if (unit === undefined) return NO_UNIT

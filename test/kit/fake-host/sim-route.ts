@@ -4,7 +4,7 @@ import { ROUTE } from '@drover/protocol'
 const TABLE = '/proc/net/route'
 const HEADER = 'Iface\tDestination\tGateway\tFlags\tRefCnt\tUse\tMetric\tMask\tMTU\tWindow\tIRTT'
 
-/** One line of /proc/net/route; addresses in hex as a little-endian kernel prints them. */
+/** One line of /proc/net/route, with addresses in little-endian hex. */
 export type SimRoute = {
   readonly iface: string
   readonly dst: string
@@ -29,14 +29,14 @@ const write = (root: string, lines: readonly string[]): void =>
 const without = (root: string, gone: (iface: string, metric: string) => boolean): readonly string[] =>
   linesOf(root).filter((line) => !gone(line.split('\t')[0] ?? '', line.split('\t')[6] ?? ''))
 
-/** Adds a route to the simulated host's table. */
+/** Adds a route to a fake host's routing table. */
 export const addRoute = (root: string, route: SimRoute): void =>
   write(root, [...linesOf(root), lineOf(route)])
 
-/** The default route that somebody else gave the host. */
+/** A default route that Drover didn't create. */
 export const REAL_DEFAULT: SimRoute = { iface: 'eth0', dst: '00000000', mask: '00000000', metric: 100 }
 
-/** Takes the routes of a link away, as the kernel does with the link. */
+/** Removes all routes of a link, as the kernel does when the link is deleted. */
 export const dropRoutesOf = (root: string, link: string): void => {
   if (linesOf(root).some((line) => line.startsWith(`${link}\t`)))
     write(
@@ -47,17 +47,20 @@ export const dropRoutesOf = (root: string, link: string): void => {
 
 const SERVICE = { dst: '00002B0A', mask: '0000FFFF', metric: ROUTE.metric } as const
 
-/** Makes the route to 10.43.0.0/16 on a link. */
+/** Adds the route to the service CIDR, 10.43.0.0/16, on an interface. */
 export const addServiceRoute = (root: string, iface: string): void =>
   write(root, [...without(root, isService), lineOf({ iface, ...SERVICE })])
 
-/** Takes the route to the service addresses away. */
+/** Removes the route to the service CIDR. */
 export const dropServiceRoute = (root: string): void => write(root, without(root, isService))
 
 const isService = (iface: string, metric: string): boolean =>
   iface !== ROUTE.link && metric === String(ROUTE.metric)
 
-/** What the unit's start does; a default route of somebody else skips it. */
+/**
+ * Simulates starting Drover's route unit. Returns false without changes if the host already has its own
+ * default route.
+ */
 export const beginRoute = (root: string): boolean => {
   if (linesOf(root).some((line) => line.split('\t')[1] === '00000000' && !line.startsWith(ROUTE.link)))
     return false
@@ -71,7 +74,7 @@ export const beginRoute = (root: string): boolean => {
   return true
 }
 
-/** What the unit's stop does. */
+/** Simulates stopping Drover's route unit. */
 export const endRoute = (root: string): void => {
   rmSync(`${root}/sys/class/net/${ROUTE.link}`, { recursive: true, force: true })
   dropRoutesOf(root, ROUTE.link)

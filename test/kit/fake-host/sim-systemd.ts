@@ -15,7 +15,7 @@ const fileOf = (root: string, name: string): string | null => {
 
 const isK3s = (name: string): boolean => name === 'k3s' || name === 'k3s-agent'
 
-/** A oneshot unit has done its work at once: here, it loads a file of rules. */
+/** A oneshot unit finishes immediately. The only work simulated is loading an nftables file. */
 const runOnce = (root: string, world: SimWorld, name: string): void => {
   const unit = unitOf(world, name)
   const [, path = ''] = /^ExecStart=\S+ -j -f (\S+)$/m.exec(unit.read ?? '') ?? []
@@ -33,10 +33,10 @@ const begin = (root: string, world: SimWorld, name: string): void => {
   beginK3s(root, world, name)
 }
 
-/** systemd was told not to start k3s again where it ends. */
+/** The drop-in that stops systemd from restarting k3s when it exits. */
 const ONCE = '/run/systemd/system/k3s.service.d/90-drover-once.conf'
 
-/** Time passes between two looks: an activating unit comes up, or fails once more. */
+/** Advances an activating unit between two polls: it becomes active, or fails again. */
 const pass = (root: string, world: SimWorld, name: string): void => {
   const unit = unitOf(world, name)
   if (unit.active !== 'activating') return
@@ -53,7 +53,7 @@ const pass = (root: string, world: SimWorld, name: string): void => {
   finishK3s(root, world, name)
 }
 
-/** The state of a unit, seen once; seeing lets time pass. */
+/** Returns a unit's state. Each poll also advances the simulation. */
 export const simUnit = (root: string, name: string): UnitState =>
   changeWorld(root, (world) => {
     if (name.endsWith('.timer')) return timerState(name in world.timers)
@@ -79,7 +79,7 @@ const shownState = (unit: SimUnit, file: string | null): UnitState => ({
   stale: unit.read !== file,
 })
 
-/** Reads all unit files anew. */
+/** Simulates `systemctl daemon-reload`. */
 export const simReload = (root: string): void =>
   changeWorld(root, (world) => {
     for (const name of new Set(['k3s', 'k3s-agent', ...Object.keys(world.units)]))
@@ -116,7 +116,7 @@ const VERBS: { readonly [V in UnitVerb]: (asked: Asked) => void } = {
   'reset-failed': () => undefined,
 }
 
-/** What systemctl does; a unit without a file cannot be started or enabled. */
+/** Simulates a systemctl verb. A unit without a unit file can't be started or enabled. */
 export const simUnitDo = (root: string, verb: UnitVerb, name: string): void =>
   changeWorld(root, (world) => {
     if (name.endsWith('.timer')) return void delete world.timers[name]

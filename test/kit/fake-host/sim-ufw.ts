@@ -2,7 +2,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 
 const [SETTINGS, RULES] = ['/etc/ufw/ufw.conf', '/etc/ufw/user.rules']
 
-/** Installs a ufw that is on, with one rule of its admin's, and without IPv6. */
+/** Installs an enabled ufw with one admin rule and no IPv6. */
 export const putUfw = (root: string): void => {
   mkdirSync(`${root}/etc/ufw`, { recursive: true })
   writeFileSync(`${root}/usr/sbin/ufw`, '')
@@ -17,7 +17,7 @@ const tupleOf = (words: readonly string[]): string => {
   return `### tuple ### ${action} ${after('proto')} ${after('port')} ${after('to')} any ${after('from')} in`
 }
 
-/** Does to its files what the words after `ufw` say. */
+/** Applies a `ufw` command line to the simulated ufw files. */
 export const runUfw = (root: string, words: readonly string[]): void => {
   if (words[0] === '--force')
     return writeFileSync(`${root}${SETTINGS}`, `ENABLED=${words[1] === 'enable' ? 'yes' : 'no'}\n`)

@@ -1,9 +1,9 @@
 import { hostFrom, type HostWriter, type PartsWriter } from '@drover/agent'
 
-/** Calls that stand in for those of a host, by part. */
+/** Replacement methods for a host, grouped by subsystem. */
 export type StandIns = { readonly [P in Exclude<keyof PartsWriter, 'pause'>]?: Partial<PartsWriter[P]> }
 
-/** A host that does some things otherwise; its firewall goes by them too. */
+/** Returns a host with some methods replaced. Its firewall code uses the replacements too. */
 export const standIn = (host: HostWriter, calls: StandIns): HostWriter => {
   const others = Object.entries(calls).map(([part, some]) => [
     part,

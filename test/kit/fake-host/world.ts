@@ -4,11 +4,11 @@ import type { Json } from '@drover/protocol'
 import type { SimEtcd } from './sim-etcd.ts'
 import type { SimTable } from './sim-nft.ts'
 
-/** A unit as the simulated systemd keeps it; `read`: the text of its file when it was last read. */
+/** A unit in the simulated systemd. `read` is the content of its unit file when systemd last loaded it. */
 export type SimUnit = {
   read: string | null
   active: 'inactive' | 'activating' | 'active' | 'failed'
-  /** Of a unit that runs once: its command has ended well. */
+  /** True once the command of a oneshot unit has exited successfully. */
   exited?: boolean
   enabled: boolean
   invocation: string
@@ -17,15 +17,15 @@ export type SimUnit = {
 }
 
 /**
- * All of a simulated host that is no file. It lies beside the host's folder, so that it outlives a killed
- * process.
+ * All state of a fake host other than its files. It is stored next to the host's directory, so it survives a
+ * killed process.
  */
 export type SimWorld = {
   units: Record<string, SimUnit>
   processes: HostProcess[]
   mounts: string[]
   iptables: string
-  /** Tables of nftables that others made, as `ip kube-proxy`. */
+  /** nftables tables created by other software, such as `ip kube-proxy`. */
   nftTables: string[]
   /**
    * What k3s and etcd did, in order: `initialise`, `start server`, `start agent`, `stop`, `promote NAME`,
@@ -33,31 +33,31 @@ export type SimWorld = {
    */
   ledger: string[]
   counter: number
-  /** A log line that keeps k3s from coming up while it is set. */
+  /** While set, k3s logs this line and fails to start. */
   startFault: string | null
-  /** What a `--cluster-reset` of k3s ends with while it is set. */
+  /** While set, `k3s server --cluster-reset` fails with this error. */
   resetFault: string | null
   nft: SimTable | null
-  /** What `nft -j list chains` tells of others. */
+  /** The chains of other software, as `nft -j list chains` returns them. */
   foreignChains: Json[]
-  /** What `ss` prints, by its first argument. */
+  /** The output of `ss`, keyed by its first argument. */
   sockets: Record<string, string>
-  /** Timers of systemd-run by their unit, with the command that they run. */
+  /** The commands of systemd-run timers, keyed by unit name. */
   timers: Record<string, string[]>
   /**
-   * What the coordinator has of each upload, by its URL: bytes, all of them, and the SHA-256 of what is
-   * there.
+   * The coordinator's view of each upload, keyed by URL: bytes received, total bytes, and the SHA-256 of the
+   * received bytes.
    */
   uploads: Record<string, { bytes: number; total: number; sha256: string }>
-  /** Its etcd, where it has one; it answers while k3s runs. */
+  /** The host's etcd, if it has one. It only responds while k3s is running. */
   etcd: SimEtcd | null
-  /** Nodes of its cluster by name; true: cordoned. Its API tells of them while k3s runs. */
+  /** Maps each Node's name to whether it is cordoned. The API serves these while k3s is running. */
   nodes: Record<string, boolean>
-  /** Those that Drover's label is on. */
+  /** The Nodes that have Drover's drained label. */
   marked: string[]
-  /** What kubectl patch has written of them: labels, annotations and taints. */
+  /** The labels, annotations and taints that `kubectl patch` has written, by Node. */
   patched: Record<string, unknown>
-  /** What kubectl drain prints of pods that it does not get off a Node, as often as there are entries. */
+  /** Error output for `kubectl drain`. Each entry makes one drain attempt fail. */
   drainWords: string[]
 }
 
@@ -83,16 +83,16 @@ const FRESH: SimWorld = {
   drainWords: [],
 }
 
-/** The world's file of a host's folder. */
+/** Returns the path of the state file for a fake host's directory. */
 export const worldFile = (root: string): string => `${root}.world.json`
 
-/** Reads the world; a host that nothing has happened on yet has a fresh one. */
+/** Reads a fake host's state, or returns the initial state if there is no file yet. */
 export const readWorld = (root: string): SimWorld =>
   existsSync(worldFile(root))
     ? (JSON.parse(readFileSync(worldFile(root), 'utf8')) as SimWorld)
     : structuredClone(FRESH)
 
-/** Reads the world, lets it be changed and writes it whole. */
+/** Reads a fake host's state, lets `change` mutate it, and writes it back atomically. */
 export const changeWorld = <T>(root: string, change: (world: SimWorld) => T): T => {
   const world = readWorld(root)
   const result = change(world)
@@ -101,7 +101,7 @@ export const changeWorld = <T>(root: string, change: (world: SimWorld) => T): T 
   return result
 }
 
-/** A unit of the world, made where it is asked for the first time. */
+/** Returns a simulated unit, creating it on first use. */
 export const unitOf = (world: SimWorld, name: string): SimUnit => {
   world.units[name] ??= {
     read: null,

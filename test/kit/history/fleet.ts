@@ -12,7 +12,7 @@ import {
 const SERVERS = 3
 const SECONDS = 200
 
-/** A cluster of three servers: its hosts, and its Nodes once it is up. */
+/** A cluster of three scripted servers, with its Nodes once it is up. */
 export type Made = {
   readonly name: string
   readonly hosts: readonly ScriptedHost[]
@@ -45,7 +45,7 @@ const approve = async (coordinator: TestCoordinator, token: string, made: Made):
   if (answer.status !== 201) throw new Error(`${made.name}: ${answer.text}`)
 }
 
-/** Each second every cluster that is not up yet plans, and its hosts do what came. */
+/** Every second, reconciles each unfinished cluster and lets its hosts execute their orders. */
 const carryOut = async (coordinator: TestCoordinator, all: readonly Made[]): Promise<void> => {
   const { context, clock } = coordinator
   const open = new Set(all)
@@ -60,10 +60,10 @@ const carryOut = async (coordinator: TestCoordinator, all: readonly Made[]): Pro
   }
 }
 
-/** So many are brought up side by side. */
+/** The number of clusters that are brought up concurrently. */
 const AT_ONCE = 20
 
-/** So many clusters, each brought up by the product's own planner on scripted hosts. */
+/** Creates the given number of clusters by running the real planner against scripted hosts. */
 export const makeFleet = async (coordinator: TestCoordinator, clusters: number): Promise<readonly Made[]> => {
   const token = await coordinator.token('admin')
   const all = Array.from({ length: clusters }, (_, index) => ({

@@ -7,7 +7,7 @@ const DAY = 86_400_000
 const WEEKS = 52
 const LETTERS = 'abcdefghijklmnopqrstuvwxyz'
 
-/** What the first run of each cluster left, to be copied. */
+/** Saves the rows of each cluster's first run as templates to copy from. */
 const FIRST = [
   'CREATE TEMP TABLE first_forecast AS SELECT * FROM forecast',
   'CREATE TEMP TABLE first_run AS SELECT * FROM run',
@@ -20,12 +20,12 @@ const FIRST = [
 
 const ORDER = `request_id, cluster, host_id, kind, action_key, class, change_host, attempt, state, bytes, signature`
 
-/** What the ids of a week end with: those of its runs, and of what is beside them. */
+/** The ID suffixes of one week: `of` for its runs, and `beside` for rows that belong to no run. */
 type Ids = { readonly of: string; readonly beside: string }
 
 /**
- * A week of each cluster, up to a time in ms: a run that gives all servers other settings and starts k3s
- * again, two plans that somebody only looked at, a kubeconfig, and 28 copies of snapshots.
+ * Inserts a week of history per cluster, dated `to` (ms): a run that reconfigures and restarts all servers,
+ * two unapproved plans, a kubeconfig request and 28 backups.
  */
 const weekOf = ({ of, beside }: Ids, to: number): readonly string[] => [
   `INSERT INTO forecast (id, cluster, hash, bytes, created_at, created_by, approved_at, approved_by)
@@ -45,7 +45,7 @@ const weekOf = ({ of, beside }: Ids, to: number): readonly string[] => [
    FROM upkeep, place WHERE value < 28`,
 ]
 
-/** What is kept by its number, full: 200 ends of each host's schedule, 100,000 events. */
+/** Fills the tables that are capped by count: 200 scheduled job results per host, and 100,000 events. */
 const fullOf = (to: number): readonly string[] => [
   `INSERT INTO orders (id, run_id, ${ORDER}, created_at, ended_at)
    SELECT host_id || '/' || what || '-snapshot-' || strftime('%Y%m%dt%H%Mz', at / 1000, 'unixepoch') || '/1', NULL,
@@ -57,7 +57,9 @@ const fullOf = (to: number): readonly string[] => [
    SELECT ${to}, cluster, host, run, said FROM event, place LIMIT 100000`,
 ]
 
-/** A year goes by; each week old rows are let go of, as the product does each hour. */
+/**
+ * Writes a year of history to the database. Old rows are pruned each week, which the coordinator does hourly.
+ */
 export const liveYear = async ({ context, clock }: TestCoordinator): Promise<void> => {
   const run = (statements: readonly string[]): Promise<void> =>
     transact(context.db, async (trx) => {

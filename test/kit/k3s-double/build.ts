@@ -3,18 +3,18 @@ import { chmod, readFile, writeFile } from 'node:fs/promises'
 import { fileURLToPath } from 'node:url'
 import { build } from 'esbuild'
 
-/** What the stand-in says it is, and which Node starts it on the host. */
+/** The k3s version that the stand-in reports, and the Node.js binary that runs it. */
 export type DoubleOptions = {
   /** A k3s release such as `v1.36.2+k3s1`. */
   readonly version: string
-  /** Absolute path of a Node 24 on the host, written into the first line of the file. */
+  /** The absolute path of Node.js 24 on the host, for the shebang line. */
   readonly node?: string
 }
 
-/** Where lab hosts have their Node. */
+/** The path of Node.js on lab hosts. */
 export const LAB_NODE = '/usr/lib/drover-lab/node'
 
-/** Bundles the stand-in into one executable file; the same sources and options give the same bytes. */
+/** Bundles the k3s stand-in into one executable. The build is reproducible. */
 export async function buildDouble(
   outFile: string,
   options: DoubleOptions,
@@ -26,7 +26,7 @@ export async function buildDouble(
     bundle: true,
     write: false,
     platform: 'node',
-    format: 'cjs', // starts faster: an import of one of Node's modules loads everything that it exports
+    format: 'cjs', // CommonJS starts faster, because an ESM import of a Node.js module loads everything that it exports.
     target: 'node24',
     minify: true,
     legalComments: 'none',

@@ -1,10 +1,12 @@
 import { closeSync, fsyncSync, mkdirSync, openSync, readFileSync, writeSync } from 'node:fs'
 import { dirname } from 'node:path'
 
-/** What the stand-in notes of itself: each line is durable before the thing it names goes on. */
+/**
+ * An event that the k3s stand-in records for tests to inspect. Each is fsynced before the process continues.
+ */
 export type LedgerEvent =
   | { readonly event: 'initialised'; readonly caHash: string; readonly datastore: 'sqlite' | 'etcd' }
-  /** Etcd members, by name: added as a learner, become a voter, taken out, made the only one. */
+  /** etcd membership events, by member name. `reset` means that it became the only member. */
   | { readonly event: 'member-added' | 'promoted' | 'member-removed' | 'reset'; readonly name: string }
   | { readonly event: 'start'; readonly role: 'server' | 'agent'; readonly pid: number }
   | { readonly event: 'ready'; readonly role: 'server' | 'agent' }
@@ -13,10 +15,10 @@ export type LedgerEvent =
   | { readonly event: 'registered'; readonly node: string }
   | { readonly event: 'died'; readonly point: string }
 
-/** One line of the ledger: an event, when (ISO 8601, UTC) and on which node. */
+/** One ledger entry: an event with its time (ISO 8601, UTC) and node. */
 export type LedgerLine = LedgerEvent & { readonly at: string; readonly node: string }
 
-/** Where a host keeps its ledger; an uninstall does not remove it. */
+/** The path of the stand-in's ledger on a host. Uninstalling k3s doesn't remove it. */
 export const LEDGER_FILE = '/var/lib/k3s-double/ledger.jsonl'
 
 const EVENTS: ReadonlySet<string> = new Set([
@@ -41,7 +43,10 @@ const isLine = (value: unknown): value is LedgerLine =>
   EVENTS.has(value.event) &&
   'at' in value
 
-/** Reads ledger text; a torn last line (power cut while writing) is left out, any other bad line throws. */
+/**
+ * Parses a ledger. Ignores a last line that a power cut left incomplete, and throws on any other invalid
+ * line.
+ */
 export function parseLedger(text: string): LedgerLine[] {
   const whole = text.slice(0, text.lastIndexOf('\n') + 1)
   return whole
@@ -54,7 +59,7 @@ export function parseLedger(text: string): LedgerLine[] {
     })
 }
 
-/** Reads a ledger file; a file that is not there is an empty ledger. */
+/** Reads a ledger file. A missing file counts as an empty ledger. */
 export function readLedger(file: string): LedgerLine[] {
   try {
     return parseLedger(readFileSync(file, 'utf8'))
@@ -64,7 +69,7 @@ export function readLedger(file: string): LedgerLine[] {
   }
 }
 
-/** Appends one line and makes it durable (fsync of the file, and of the folder when the file is new). */
+/** Appends one line, then fsyncs the file and its directory. */
 export function appendLedger(file: string, line: LedgerLine): void {
   mkdirSync(dirname(file), { recursive: true })
   const handle = openSync(file, 'a', 0o600)

@@ -8,8 +8,8 @@ import type { LoopWorld } from './world.ts'
 const TURN_MS = 5_000
 
 /**
- * Lets `ms` go by in turns of 5 s: orders end, facts come in, each cluster plans. Ends early once nothing is
- * left to do.
+ * Advances time in 5 s ticks. In each tick orders finish, hosts report facts, and each cluster plans a round.
+ * Stops early when nothing is left to do, unless `runFullTime` is set.
  */
 export const advance = (world: LoopWorld, ms: number, isPatient = false): void => {
   const end = world.now + ms

@@ -7,7 +7,7 @@ import { tryRules } from './try-rules.ts'
 import { tellRun } from './tell-run.ts'
 import { type LoopWorld, note, type WorldCluster, type WorldHost, type WorldOrder } from './world.ts'
 
-/** How long a kubelet takes from the start of its unit until it is Ready. */
+/** How long a kubelet takes to become Ready after its unit starts. */
 export const KUBELET_MS = 10_000
 
 const failureOf = (world: LoopWorld, kind: StepKind, host: WorldHost): ErrorCode | null => {
@@ -17,7 +17,7 @@ const failureOf = (world: LoopWorld, kind: StepKind, host: WorldHost): ErrorCode
   return failure.code
 }
 
-/** Who restarts leads no more, where another one can. */
+/** A restarting etcd leader loses leadership if another voter exists. */
 const elect = (world: LoopWorld, host: WorldHost): void => {
   const other = [...world.hosts.values()].find((one) => one !== host && one.facts.etcd === 'voter')
   if (!host.leads || other === undefined) return
@@ -25,7 +25,7 @@ const elect = (world: LoopWorld, host: WorldHost): void => {
   other.leads = true
 }
 
-/** The host becomes what the step's own effect says; its kubelet follows later. */
+/** Applies the step's predicted effect to the host. The kubelet becomes Ready later. */
 const succeed = (
   world: LoopWorld,
   cluster: WorldCluster,
@@ -48,7 +48,7 @@ const succeed = (
   }
 }
 
-/** A request that nobody has to approve ends with its order. */
+/** A request that needs no approval is completed by its order. */
 const answer = (
   world: LoopWorld,
   cluster: WorldCluster,
@@ -96,7 +96,7 @@ const wakeKubelet = (world: LoopWorld, host: WorldHost): void => {
   note(world, `${host.name}: Ready`)
 }
 
-/** What became of a file on any server holds on all: their k3s look for changes every 15 s. */
+/** Simulates k3s applying changed manifest files, which it checks for every 15 s. */
 const applyManifests = (world: LoopWorld, host: WorldHost): void => {
   const { manifests, k3s } = host.facts
   const late = Object.entries(manifests).filter(([, { ready }]) => !ready)
@@ -109,7 +109,7 @@ const applyManifests = (world: LoopWorld, host: WorldHost): void => {
   if (!host.late) note(world, `${host.name}: ${done.map(([name]) => name).join(', ')} ready`)
 }
 
-/** Ends the orders whose time has come, on hosts that are connected, and lets kubelets become Ready. */
+/** Finishes the due orders on connected hosts, and advances kubelets, manifests and firewall trials. */
 export const carryOut = (world: LoopWorld): void => {
   for (const cluster of world.clusters.values()) {
     for (const order of cluster.open.filter((one) => isDue(world, one))) end(world, cluster, order)

@@ -5,8 +5,8 @@ import { inputOf } from './observe.ts'
 import { type LoopWorld, nextId, note, type WorldCluster } from './world.ts'
 
 /**
- * Has hosts that the last run ended without get what they missed once they are back, as the coordinator does.
- * True where a run begins.
+ * Starts a run for hosts that the last run skipped and that are online again, as the coordinator does.
+ * Returns true if a run started.
  */
 export const catchUp = (world: LoopWorld, cluster: WorldCluster): boolean => {
   const { run, settled } = cluster

@@ -2,22 +2,21 @@ import type { ActionOf, HostId } from '@drover/protocol'
 import { againstAdding, againstPromoting, againstRemoving, type SeenMember } from '../etcd-model/changes.ts'
 import { type LoopWorld, note, type WorldCluster, type WorldHost, type WorldOrder } from './world.ts'
 
-/** A host by its id. */
 export const hostOf = (world: LoopWorld, id: HostId): WorldHost | undefined =>
   [...world.hosts.values()].find((host) => host.id === id)
 
-/** The start of a server that is to become a member of etcd; null for any other order. */
+/** Returns the order if it starts a server that joins etcd, and null otherwise. */
 const joinOf = (order: WorldOrder, host: WorldHost): ActionOf<'k3s.start'> | null => {
   if (order.kind !== 'k3s.start' || host.facts.k3s?.wasActive === true) return null
   const { role, initialises, datastore } = order.params
   return role === 'server' && !initialises && datastore === 'etcd' ? order : null
 }
 
-/** The host whose member or Node an order changes on another one. */
+/** Returns the host whose etcd member or Node is the target of an order that runs on another host. */
 const memberOf = (world: LoopWorld, { params }: WorldOrder): WorldHost | undefined =>
   'member' in params ? hostOf(world, params.member) : undefined
 
-/** The members of a cluster as the leader sees them; a host that is away is away for it too. */
+/** Lists a cluster's etcd members as the leader sees them. Offline hosts count as disconnected. */
 const seenIn = (world: LoopWorld, cluster: string | null): readonly SeenMember[] =>
   [...world.hosts.values()]
     .filter((host) => host.cluster === cluster && host.facts.listed !== 'none')
@@ -29,26 +28,28 @@ const seenIn = (world: LoopWorld, cluster: string | null): readonly SeenMember[]
       connectedMs: online ? Infinity : null,
     }))
 
-/** The changes of members that etcd may refuse, and how long a step asks it again before it gives up, in ms. */
+/**
+ * The membership changes that etcd may refuse, and how long a step retries each before it gives up, in ms.
+ */
 const CHANGES = {
   'etcd.promote': { against: againstPromoting, patience: 360_000 },
   'etcd.remove': { against: againstRemoving, patience: 60_000 },
 } as const
 
-/** True while etcd refuses what an order asks of it. */
+/** True while etcd refuses the order's membership change. */
 const isRefused = (world: LoopWorld, order: WorldOrder, host: WorldHost): boolean =>
   (order.kind === 'etcd.promote' || order.kind === 'etcd.remove') &&
   CHANGES[order.kind].against(seenIn(world, host.cluster), order.params.member) !== null
 
-/** True for a change of members that etcd has refused for too long. */
+/** True if etcd has refused the order's membership change for longer than the step retries. */
 export const isGivenUp = (world: LoopWorld, order: WorldOrder, host: WorldHost): boolean =>
   (order.kind === 'etcd.promote' || order.kind === 'etcd.remove') &&
   isRefused(world, order, host) &&
   world.now - order.endsAt >= CHANGES[order.kind].patience
 
 /**
- * True once an order can end: a joiner's start when its member votes, a change of members when etcd takes it,
- * or has refused it for too long.
+ * True once an order can finish. A joining server's start needs its member to be a voter, and a membership
+ * change must be accepted or time out.
  */
 export const canEnd = (world: LoopWorld, order: WorldOrder, host: WorldHost): boolean => {
   if (isRefused(world, order, host)) return isGivenUp(world, order, host)
@@ -58,13 +59,16 @@ export const canEnd = (world: LoopWorld, order: WorldOrder, host: WorldHost): bo
   return joinOf(order, host) === null || willFail || host.facts.etcd === 'voter'
 }
 
-/** Gives the learner its vote. */
+/** Makes the order's learner a voter. */
 export const promote = (world: LoopWorld, order: WorldOrder): void => {
   const member = memberOf(world, order)
   if (member !== undefined) member.facts = { ...member.facts, etcd: 'voter', listed: 'voter' }
 }
 
-/** What is done to the Node or the member of another host. With the Node of a server k3s takes its member out. */
+/**
+ * Applies an order's effect to another host's Node or etcd member. Deleting a server's Node also makes k3s
+ * remove its member.
+ */
 export const takeOut = (world: LoopWorld, order: WorldOrder): void => {
   const member = order.kind === 'etcd.promote' ? undefined : memberOf(world, order)
   if (member === undefined) return
@@ -77,20 +81,20 @@ export const takeOut = (world: LoopWorld, order: WorldOrder): void => {
   if (order.kind === 'etcd.remove') member.facts = { ...facts, listed: 'none', etcd: 'none' }
 }
 
-/** A cluster that goes back to a snapshot begins with one member: no other one of before is listed. */
+/** A restored cluster starts with a single member, so all other members are dropped from the list. */
 export const forgetOthers = (world: LoopWorld, order: WorldOrder, { cluster }: WorldHost): void => {
   if (order.kind !== 'k3s.restore') return
   for (const host of world.hosts.values())
     if (host.cluster === cluster && host.id !== order.host) host.facts = { ...host.facts, listed: 'none' }
 }
 
-/** A joiner whose start has been undone is no longer there. */
+/** Removes a joining server from etcd after its start failed and was undone. */
 export const leave = (order: WorldOrder, host: WorldHost): void => {
   if (joinOf(order, host) === null || host.facts.k3s === null) return
   host.facts = { ...host.facts, k3s: { ...host.facts.k3s, state: 'stopped' }, etcd: 'none', listed: 'none' }
 }
 
-/** Servers that are being started become learners, as soon as etcd takes them. */
+/** Adds servers that are starting as learners, as soon as etcd accepts them. */
 export const becomeLearners = (world: LoopWorld, cluster: WorldCluster): void => {
   for (const order of cluster.open) {
     const host = hostOf(world, order.host)

@@ -11,13 +11,13 @@ import {
 import { approvedRequests } from '../../../packages/coordinator/src/core/planner/requests.ts'
 import type { LoopWorld, WorldCluster, WorldHost } from './world.ts'
 
-/** Nobody knows of labels on a Node that isn't there. */
+/** Drops the managed labels of a Node that doesn't exist. */
 const heardOf = (heard: HostView['heard']): HostView['heard'] => {
   const { given: _, ...others } = heard
   return heard.node === 'absent' ? others : heard
 }
 
-/** What the coordinator sees of a host: as it was when it last reported. */
+/** Builds the coordinator's view of a host, as of its last report. */
 const viewOf = (host: WorldHost, told: HostView['heard']): HostView => ({
   name: host.name,
   online: { value: host.online, seenAt: host.seenAt },
@@ -40,11 +40,11 @@ const told = ({ facts, unread }: WorldHost): HostFacts => {
     : facts
 }
 
-/** A server whose etcd has lost its leader answers nothing. */
+/** A server's API is down while its etcd has no leader. */
 const answers = ({ settled }: WorldCluster, { facts: { k3s, etcd } }: WorldHost): boolean =>
   k3s?.state === 'active' && (settled?.etcd === undefined || k3s.datastore === 'sqlite' || etcd === 'voter')
 
-/** Facts come in from whoever is connected and reports. */
+/** Updates the coordinator's view from every host that is connected and reporting. */
 export const report = (world: LoopWorld): void => {
   for (const host of world.hosts.values()) {
     if (!host.online || host.silent) continue
@@ -61,7 +61,7 @@ export const report = (world: LoopWorld): void => {
   }
 }
 
-/** An order that has ended stays open until facts that are newer than its end have come. */
+/** A finished order stays open until its host reports facts that are at least as new as the order's end. */
 export const closeOrders = (world: LoopWorld): void => {
   for (const cluster of world.clusters.values()) {
     cluster.open = cluster.open.filter(({ host: id, endedAt }) => {
@@ -71,7 +71,9 @@ export const closeOrders = (world: LoopWorld): void => {
   }
 }
 
-/** What servers that vote tell of another host, also of one that is away: its Node and its member. */
+/**
+ * Returns the Node and member state that voting servers report about a host, even if that host is offline.
+ */
 const toldOf = (world: LoopWorld, { settled }: WorldCluster, { id, facts }: WorldHost): HostView['heard'] => {
   const { listed, node, kubelet, drained, given } = facts
   const isTold =
@@ -87,7 +89,7 @@ const leaderIn = (world: LoopWorld): Pick<View['facts'], 'leader'> => {
   return leader === undefined ? {} : { leader: { value: leader.id, seenAt: world.now } }
 }
 
-/** A cluster's view over all hosts of the coordinator. */
+/** Builds a cluster's view, which covers all hosts of the coordinator. */
 export const observe = (world: LoopWorld, cluster: WorldCluster): View => ({
   cluster: cluster.name,
   hosts: Object.fromEntries(
@@ -100,7 +102,7 @@ export const observe = (world: LoopWorld, cluster: WorldCluster): View => ({
   },
 })
 
-/** What the planner reads of a cluster that has been approved. */
+/** Builds the planner input for an approved cluster. */
 export const inputOf = (world: LoopWorld, cluster: WorldCluster, settled: Settled): PlanInput => ({
   now: world.now,
   spec: cluster.spec,

@@ -5,14 +5,14 @@ import { hostOf } from './joins.ts'
 import { inputOf } from './observe.ts'
 import { note, type LoopWorld, type WorldCluster } from './world.ts'
 
-/** How long each step takes in this world. */
+/** How long each step takes in the harness. */
 const STEP_MS = 5_000
 
 const send = (world: LoopWorld, cluster: WorldCluster, action: Action): void => {
   cluster.open = [...cluster.open, { ...action, endedAt: null, endsAt: world.now + STEP_MS }]
 }
 
-/** Requests are served, and hosts that have left the cluster are free again, when the run is done. */
+/** When a run is done, completes its requests and frees the hosts that left the cluster. */
 const end = (world: LoopWorld, cluster: WorldCluster, { served, settled }: RoundEnd): void => {
   cluster.requests = cluster.requests.map((request): Request => {
     if (!served.includes(request.id)) return request
@@ -24,7 +24,7 @@ const end = (world: LoopWorld, cluster: WorldCluster, { served, settled }: Round
     if (host.cluster === cluster.name && settled?.roles[host.id] === undefined) host.cluster = null
 }
 
-/** Notes where a run stands; going to and fro between running and waiting is not noted. */
+/** Logs a change of the run's state, except changes to running or waiting. */
 const noteRun = (world: LoopWorld, cluster: WorldCluster, before: Run | null): void => {
   const state = cluster.run?.state
   if (state === undefined || state.kind === before?.state.kind) return
@@ -33,7 +33,7 @@ const noteRun = (world: LoopWorld, cluster: WorldCluster, before: Run | null): v
   note(world, `${cluster.name}: run ${state.kind}${'said' in state ? `: ${render(state.said)}` : left}`)
 }
 
-/** One turn of the product's own loop for one cluster. True while anything is left to do. */
+/** Runs one round of the real reconciler for a cluster. Returns true while work remains. */
 export const runRound = (world: LoopWorld, cluster: WorldCluster): boolean => {
   if (cluster.settled === null) return false
   const before = cluster.run

@@ -8,8 +8,8 @@ const mayHold = ({ online, facts: { k3s, vip, manifests } }: WorldHost): boolean
   k3s.state === 'active'
 
 /**
- * What keepalived and kube-vip do: who has the shared address of a cluster keeps it, else the first server
- * takes it that can.
+ * Simulates keepalived and kube-vip. The current holder keeps a cluster's virtual IP while it can, and
+ * otherwise the first eligible server takes it.
  */
 export const shareAddress = (world: LoopWorld): void => {
   for (const { settled } of world.clusters.values()) {

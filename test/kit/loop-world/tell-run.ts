@@ -2,10 +2,7 @@ import { render } from '@drover/protocol'
 import { type RunEvent, transitionRun } from '../../../packages/coordinator/src/core/run/run.ts'
 import { type LoopWorld, note, type WorldCluster } from './world.ts'
 
-/**
- * Tells a cluster's run what happened, and notes where it then stands; going to and fro between running and
- * waiting is not noted.
- */
+/** Applies an event to a cluster's run and logs the new state, except changes to running or waiting. */
 export const tellRun = (world: LoopWorld, cluster: WorldCluster, event: RunEvent): void => {
   if (cluster.run === null) return
   const before = cluster.run.state.kind

@@ -1,6 +1,9 @@
 import { type LoopWorld, note, type WorldHost } from './world.ts'
 
-/** Rules on trial: a witness gets through, or their time is over and the host goes back by itself. */
+/**
+ * Advances a firewall trial: either a probe gets through, or the trial expires and the host rolls back
+ * automatically.
+ */
 export const tryRules = (world: LoopWorld, host: WorldHost): void => {
   const { staged } = host.facts.firewall
   if (staged === null || host.trialEnds === null) return

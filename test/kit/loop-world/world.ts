@@ -13,7 +13,7 @@ import type {
   Time,
 } from '@drover/protocol'
 
-/** A host as it really is, beside what the coordinator last saw of it. */
+/** A host's actual state, together with the coordinator's last view of it. */
 export type WorldHost = {
   readonly id: HostId
   readonly name: string
@@ -21,32 +21,31 @@ export type WorldHost = {
   arch: HostView['arch']
   state: HostView['state']
   online: boolean
-  /** Connected, but no facts come. */
+  /** The host is connected but reports no facts. */
   silent: boolean
   seenAt: Time
   cluster: string | null
   measured: Measured
-  /** The truth; the view shows it as of `seenAt`. */
+  /** The host's actual facts. The planner sees them as of `seenAt`. */
   facts: HostFacts
   seen: HostFacts
-  /** When the kubelet becomes Ready; null: not started. */
+  /** When the kubelet becomes Ready, or null if it hasn't been started. */
   readyAt: Time | null
   /** The kubelet does not become Ready. */
   late: boolean
-  /** When rules of the firewall that are on trial are taken back; null: none are. */
+  /** When the staged firewall rules roll back, or null if there is no trial. */
   trialEnds: Time | null
-  /** Nobody gets through to the host from outside. */
+  /** Probes from outside can't reach the host. */
   unreachable: boolean
-  /** Its nft answers nothing. */
+  /** The host's nft can't list its rules. */
   unread: boolean
-  /** Its etcd member leads the others. */
+  /** The host's etcd member is the leader. */
   leads: boolean
 }
 
-/** An order on its way: when it ends, unless its host is away. */
+/** An in-flight order. It finishes at `endsAt` unless its host is offline. */
 export type WorldOrder = Action & { readonly endedAt: Time | null; readonly endsAt: Time }
 
-/** One cluster of the coordinator. */
 export type WorldCluster = {
   readonly name: string
   spec: ClusterSpec
@@ -63,28 +62,28 @@ export type WorldCluster = {
   apiUp: boolean
 }
 
-/** A step that will fail on a host, and how often. */
+/** Makes a step fail on a host `left` more times. */
 export type Failure = { readonly kind: string; readonly host: string; readonly code: ErrorCode; left: number }
 
 /**
- * A coordinator with hosts, without sockets, store or clock of its own: everything happens when it is told
- * to.
+ * An in-memory coordinator and hosts for planner scenarios. It has no sockets, database or real clock, and
+ * only advances when called.
  */
 export type LoopWorld = {
   now: Time
   readonly hosts: Map<string, WorldHost>
   readonly clusters: Map<string, WorldCluster>
   readonly failures: Failure[]
-  /** The host that the coordinator runs on; null: a machine of its own. */
+  /** The host that the coordinator runs on, or null if it has its own machine. */
   coordinatorOn: WorldHost | null
-  /** What upstream says that a word in `k3s.version` means. */
+  /** The version that each release channel in `k3s.version` resolves to upstream. */
   readonly releases: Map<string, string>
-  /** Which numbers were given to requests and runs. */
+  /** The counter for request and run IDs. */
   count: number
   readonly log: string[]
 }
 
-/** An empty world at second 1,000. */
+/** Creates an empty harness whose clock starts at second 1,000. */
 export const makeWorld = (): LoopWorld => ({
   now: 1_000_000,
   hosts: new Map(),
@@ -96,28 +95,28 @@ export const makeWorld = (): LoopWorld => ({
   log: [],
 })
 
-/** Ids such as `run-aaaaaaaaaaaaaaab`, counted up. */
+/** Returns the next sequential ID, such as `run-aaaaaaaaaaaaaaab`. */
 export const nextId = (world: LoopWorld, prefix: string): string => {
   world.count += 1
   const letter = String.fromCharCode(97 + (world.count % 26))
   return `${prefix}-${'a'.repeat(15)}${letter}`
 }
 
-/** A host by name; a scenario that names another one is wrong. */
+/** Returns a host by name. Throws if the scenario has no such host. */
 export const hostNamed = (world: LoopWorld, name: string): WorldHost => {
   const host = world.hosts.get(name)
   if (host === undefined) throw new Error(`the scenario has no host ${name}`)
   return host
 }
 
-/** A cluster by name, the only one where none is named. */
+/** Returns a cluster by name, or the first cluster if no name is given. */
 export const clusterNamed = (world: LoopWorld, name: string | undefined): WorldCluster => {
   const cluster = name === undefined ? [...world.clusters.values()][0] : world.clusters.get(name)
   if (cluster === undefined) throw new Error(`the scenario has no cluster ${name ?? ''}`)
   return cluster
 }
 
-/** Notes what happened, with the seconds since the beginning. */
+/** Logs an event with the seconds elapsed since the scenario began. */
 export const note = (world: LoopWorld, text: string): void => {
   world.log.push(`${String(Math.round(world.now / 1000) - 1000).padStart(5)} s  ${text}`)
 }

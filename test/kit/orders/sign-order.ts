@@ -22,14 +22,13 @@ import {
   type VerifyKey,
 } from '@drover/protocol/node'
 
-/** A coordinator and a host as far as orders need them. */
+/** The coordinator's signing key and a host's sealing key, which orders need. */
 export type OrderKeys = {
   readonly coordinator: SigningKey
   readonly verify: VerifyKey
   readonly seal: RawKeyPair
 }
 
-/** Fresh keys. */
 export const newOrderKeys = (): OrderKeys => {
   const coordinator = signingKey(generateSigningPair().secret)
   const verify = verifyKey(coordinator.publicKey)
@@ -55,5 +54,4 @@ export const sealAndSign = async (
   return signOrder(jsonBytes({ ...order, sealed }), keys.coordinator)
 }
 
-/** Another host's id. */
 export const STRANGER = 'h-bbbbbbbbbbbbbbbb' as HostId

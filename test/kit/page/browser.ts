@@ -3,7 +3,10 @@ import { type Browser, launch, type Page } from 'puppeteer-core'
 
 const CHROMIUM = '/usr/bin/chromium'
 
-/** Whether tests of the web page must be skipped here; says so. With `CI` set it throws. */
+/**
+ * Returns true and prints a notice if Chromium is missing and web page tests must be skipped. Throws instead
+ * if `CI` is set.
+ */
 export const hasNoBrowser = (): boolean => {
   if (existsSync(CHROMIUM)) return false
   const message = 'no browser on this machine: apt install chromium'
@@ -12,7 +15,10 @@ export const hasNoBrowser = (): boolean => {
   return true
 }
 
-/** Debian's Chromium, which takes the coordinator's certificate as somebody who has compared it would. */
+/**
+ * Launches Debian's Chromium. It accepts the coordinator's self-signed certificate, as a user who verified it
+ * would.
+ */
 export const openBrowser = (): Promise<Browser> =>
   launch({
     executablePath: CHROMIUM,
@@ -22,15 +28,15 @@ export const openBrowser = (): Promise<Browser> =>
     args: ['--no-sandbox', '--no-proxy-server', '--disable-gpu', '--disable-component-update'],
   })
 
-/** What an expression comes to in a page. Tests have no types of the DOM, so it is text. */
+/** Evaluates an expression in a page. It is a string because tests have no DOM types. */
 export const inPage = <T = string>(page: Page, expression: string): Promise<T> =>
   page.evaluate(expression) as Promise<T>
 
-/** The text of the first thing that a selector finds; empty where there is none. */
+/** Returns the text of the first element that matches the selector, or an empty string. */
 export const textOf = (page: Page, selector = 'h1'): Promise<string> =>
   inPage(page, `document.querySelector(${JSON.stringify(selector)})?.textContent ?? ''`)
 
-/** Resolves when that text has these words. */
+/** Waits until the selected element's text matches the pattern. */
 export const sees = async (page: Page, words: RegExp, selector = 'h1'): Promise<void> => {
   const expression = `${String(words)}.test(document.querySelector(${JSON.stringify(selector)})?.textContent ?? '')`
   await page.waitForFunction(expression, { polling: 50, timeout: 45_000 }).catch(async () => {
@@ -38,7 +44,7 @@ export const sees = async (page: Page, words: RegExp, selector = 'h1'): Promise<
   })
 }
 
-/** Goes with Tab to what has these words or this label, as somebody without a mouse does. */
+/** Presses Tab until the focused element's text or label matches, as a keyboard user would. */
 export const tabTo = async (page: Page, words: RegExp): Promise<void> => {
   const name =
     "(({ labels, ariaLabel, textContent, tabIndex }) => tabIndex < 0 ? '' : ariaLabel ?? labels?.[0]?.textContent ?? textContent)(document.activeElement)"
@@ -49,7 +55,7 @@ export const tabTo = async (page: Page, words: RegExp): Promise<void> => {
   throw new Error(`Tab never gets to ${String(words)}; the page says: ${await textOf(page, 'main')}`)
 }
 
-/** The same, and presses it. */
+/** Tabs to the matching element and activates it. */
 export const press = async (page: Page, words: RegExp, key: 'Enter' | 'Space' = 'Enter'): Promise<void> => {
   await tabTo(page, words)
   await page.keyboard.press(key)

@@ -30,14 +30,11 @@ export const specOf = (...servers: readonly string[]): string =>
       'firewall:\n  admins: [10.0.0.0/28]\n  expose:\n    - { ports: [80, 443], to: anyone, on: agents }',
     )
 
-/**
- * A coordinator that serves the web page on this machine, with scripted hosts; its clock stands until it is
- * told.
- */
+/** A local coordinator that serves the web page, with scripted hosts and a manually advanced clock. */
 export class PageSite {
   readonly hosts: ScriptedHost[] = []
   readonly nodes: ScriptedNodes = {}
-  /** What pages have thrown, or logged as an error. */
+  /** The errors that pages have thrown or logged. */
   readonly errors: string[] = []
   coordinator: TestCoordinator
   token = ''
@@ -50,7 +47,7 @@ export class PageSite {
     this.#assets = assets
   }
 
-  /** One without hosts, whose admin is anna. */
+  /** Starts a site with no hosts and an admin named anna. */
   static async open(now?: number): Promise<PageSite> {
     const assetsFolder = mkdtempSync(join(tmpdir(), 'drover-page-'))
     await layPage(assetsFolder)
@@ -68,7 +65,7 @@ export class PageSite {
     this.#port = (this.coordinator.app.server.address() as AddressInfo).port
   }
 
-  /** A snapshot stays as it was first told of. */
+  /** Pins a snapshot's metadata to its first report. */
   #stamp(snapshot: SnapshotFact): SnapshotFact {
     const first = this.#snapshots.get(snapshot.name) ?? { ...snapshot, at: this.coordinator.clock.now() }
     this.#snapshots.set(snapshot.name, first)
@@ -83,7 +80,7 @@ export class PageSite {
     return `https://127.0.0.1:${String(this.#port)}`
   }
 
-  /** Adds hosts up to node-N, each with a join token of its own unless one is named. */
+  /** Enrols hosts up to node-N. Each gets its own join token unless `tokenId` is given. */
   async enrol(upTo: number, tokenId?: string): Promise<void> {
     for (let at = this.hosts.length + 1; at <= upTo; at += 1) {
       const host = makeScriptedHost({
@@ -95,7 +92,8 @@ export class PageSite {
         ? enrolHost(this.coordinator, host)
         : enrolBy(this.coordinator, host, tokenId))
     }
-    // Enrolling leaves tokens that end within a day, and would be named for that.
+    // Enrolling creates API tokens that expire within a day. Delete them, so the page doesn't warn about
+    // them.
     await this.coordinator.context.db.deleteFrom('api_token').where('owner', '=', 'operator-person').execute()
   }
 
@@ -103,7 +101,7 @@ export class PageSite {
     return call(this.coordinator, line, { token: this.token, body })
   }
 
-  /** Plans a spec; gives the path of that plan, and how to approve it. */
+  /** Plans a spec. Returns the plan's page path and a function that approves it. */
   async plan(spec: string): Promise<{ readonly path: string; readonly approve: () => Promise<TestAnswer> }> {
     this.coordinator.clock.advance(1)
     const { json, text } = await this.ask('POST /api/v1/clusters/home/forecast', { spec })
@@ -115,7 +113,7 @@ export class PageSite {
     }
   }
 
-  /** Lets the hosts work until the run of `home` is in this state. */
+  /** Advances until the run of cluster `home` is in this state. */
   until(state = 'done'): Promise<void> {
     return driveUntil(this.coordinator, this.#site, {
       until: () => runState(this.coordinator) === state,
@@ -123,14 +121,14 @@ export class PageSite {
     })
   }
 
-  /** So many seconds pass, the hosts do what came, and the coordinator plans. */
+  /** Advances the clock, lets the hosts execute their orders, and reconciles. */
   async pass(seconds: number): Promise<void> {
     this.coordinator.clock.advance(seconds * 1_000)
     for (const host of this.hosts) await work(this.coordinator, host, this.nodes)
     await this.coordinator.plan()
   }
 
-  /** A host loses its power, and the others notice. */
+  /** Cuts a host's power and lets the other hosts detect it. */
   async pullPlug(name: string): Promise<void> {
     const alive = this.hosts.filter((host) => host.name !== name)
     for (const host of this.hosts) if (!alive.includes(host)) await cutHost(this.coordinator, host)
@@ -140,7 +138,7 @@ export class PageSite {
     await this.pass(60)
   }
 
-  /** Starts the coordinator again after its `stop`, at the same address. */
+  /** Restarts a stopped coordinator at the same address. */
   async start(): Promise<void> {
     const { root, clock } = this.coordinator
     this.coordinator = await startTestCoordinator({ root, clock, assetsFolder: this.#assets })
@@ -148,7 +146,7 @@ export class PageSite {
     await this.#listen()
   }
 
-  /** A new tab at a path. */
+  /** Opens a new tab at a path. */
   async tab(browser: Pick<BrowserContext, 'newPage'>, path: string): Promise<Page> {
     const page = await browser.newPage()
     page.on('pageerror', (error) => void this.errors.push(String(error)))
@@ -166,7 +164,7 @@ export class PageSite {
     return page
   }
 
-  /** A new tab, by a link of `drover open`. */
+  /** Opens a new tab with a sign-in link, as `drover open` does. */
   async signIn(browser: Pick<BrowserContext, 'newPage'>, token = this.token): Promise<Page> {
     return this.tab(browser, `/sign-in#${await linkFor(this.coordinator, token)}`)
   }

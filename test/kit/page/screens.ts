@@ -3,7 +3,7 @@ import type { Page } from 'puppeteer-core'
 import { press, sees } from './browser.ts'
 import { type PageSite, specOf } from './page-site.ts'
 
-/** Takes a site through its life, and calls back on each screen once that is drawn. */
+/** Takes a site through a cluster's lifecycle and calls `onScreen` once each screen has rendered. */
 export const visitScreens = async (
   site: PageSite,
   page: Page,
@@ -20,7 +20,7 @@ export const visitScreens = async (
   await press(page, /Create line/)
   await sees(page, /Run this install line/)
   const [line] = SHAPES['token.list'].answer.parse((await site.ask('GET /api/v1/tokens')).json)
-  await site.enrol(1) // by another line
+  await site.enrol(1) // This host used a different join command.
   await site.enrol(3, line?.id)
   await show('add', null, /^(?!.*node-1).*node-2.*node-3.*\w{4}-\w{4}/s)
   await site.enrol(6)

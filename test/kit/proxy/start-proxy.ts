@@ -2,7 +2,7 @@ import { createServer, request as forward, type Server } from 'node:http'
 import { type AddressInfo, connect } from 'node:net'
 import type { Duplex } from 'node:stream'
 
-/** A proxy on loopback; `asked` has each CONNECT and each request that it was given, with the login. */
+/** An HTTP proxy on loopback. `asked` records each CONNECT and request that it received. */
 export type TestProxy = {
   readonly url: string
   readonly asked: string[]
@@ -10,9 +10,8 @@ export type TestProxy = {
 }
 
 /**
- * Starts a proxy that takes every name below `.test` for this machine, so that only what went through it can
- * have arrived; everything else is refused with 403, and `login` (`name:password`) asked for where it is
- * given.
+ * Starts a proxy that maps all `.test` names to this machine, so a request that arrives must have gone
+ * through it. Other names get 403. If `login` (`name:password`) is set, the proxy requires it.
  */
 export const startProxy = async ({ login = null }: { login?: string | null } = {}): Promise<TestProxy> => {
   const asked: string[] = []

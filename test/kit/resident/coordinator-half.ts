@@ -21,19 +21,19 @@ import { makeRegistry, type TestRegistry } from '../wire/decide.ts'
 /** One message that an agent sent. */
 export type FromHost = { [T in ToCoordinator]: { t: T; body: FromAgent<T>; nodeId: string } }[ToCoordinator]
 
-/** The half of a coordinator that agents see: real hub, real TLS on loopback, the product's own messages. */
+/** The agent-facing part of a coordinator: the real session hub and message schemas, over TLS on loopback. */
 export type CoordinatorHalf = {
   readonly url: string
   readonly pin: string
   readonly key: SigningKey
-  /** Give it to start the same coordinator again. */
+  /** Pass this to `startTestHubServer` to restart the same coordinator. */
   readonly same: SameCoordinator
   readonly registry: TestRegistry
   readonly received: FromHost[]
   readonly opened: HubSession[]
-  /** What the agent's configuration file says of this coordinator. */
+  /** The content of an agent config file that points to this coordinator. */
   readonly agentJson: string
-  /** Called before a message counts as stored; where it throws the message is not acknowledged. */
+  /** Called before a message counts as stored. If it throws, the message isn't acknowledged. */
   readonly onMessage: { store: (message: FromHost) => Promise<void> }
   /** Called when a session opens. */
   readonly onOpen: { call: (session: HubSession) => void }
@@ -41,14 +41,14 @@ export type CoordinatorHalf = {
   readonly stop: () => Promise<void>
 }
 
-/** What makes a coordinator the same one when it starts again. */
+/** The key, certificate and port that identify a coordinator across restarts. */
 export type SameCoordinator = {
   readonly seed: string
   readonly certificate: Certificate
   readonly port: number
 }
 
-/** Starts one at an address, a new one or the same as before; resolves when it listens. */
+/** Starts a hub server, with a new identity unless one is given. Resolves once it is listening. */
 export const startCoordinatorHalf = async (
   address = '127.0.0.1',
   same?: SameCoordinator,

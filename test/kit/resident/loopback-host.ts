@@ -1,6 +1,6 @@
 import type { ProbedHost } from '../../../packages/agent/src/resident/paths/path-prober.ts'
 
-/** A bare host, as probing sees it, with one address of the loopback network. */
+/** A host without k3s and with one loopback address, for network path probes. */
 export const loopbackHost = (ip = '127.0.0.1', change: Partial<ProbedHost> = {}): ProbedHost => ({
   addresses: async () => [{ iface: 'eth0', ip, mtu: 1_500 }],
   hasTunnel: async () => false,

@@ -3,7 +3,7 @@ import { askSnapshot } from '../../../packages/coordinator/src/loop/snapshot-req
 import { isApiReady } from './k3s.ts'
 import type { Site } from './site.ts'
 
-/** The period of snapshots. The hosts' schedules aren't simulated, so each period begins with a request. */
+/** The snapshot interval. Host schedules aren't simulated, so each period starts with a snapshot request. */
 const PERIOD_MS = 60_000
 
 /**

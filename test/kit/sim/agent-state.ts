@@ -5,35 +5,35 @@ import { type Frame, type Link, send } from './link.ts'
 import type { Work } from './timeline.ts'
 import type { Machine, SimWorld } from './world.ts'
 
-/** Where a process dies: at the n-th call of the journal's hook from now on, and what dies there. */
+/** An injected crash that kills the process or cuts the power after `left` more journal hook calls. */
 export type Trap = { left: number; readonly what: 'process' | 'power' }
 
 /**
- * An agent on its host: the real executor and the real child of each step over real journal files. What lives
- * in memory goes with the process.
+ * A simulated Drover agent that runs the real executor and step runner on real journal files. Its in-memory
+ * state is lost when the process dies.
  */
 export type SimAgent = {
   readonly world: SimWorld
   readonly machine: Machine
   readonly keys: TestHost
   readonly coordinatorKey: VerifyKey
-  /** Folder of the journals. */
+  /** The journal directory. */
   readonly dir: string
-  /** Opens a session with the coordinator; false where that is not up. */
+  /** Opens a session with the coordinator. Returns false if the coordinator is down. */
   readonly dial: (agent: SimAgent, link: Link) => Promise<boolean>
-  /** Told of each process that begins to carry an order out, and of its end. */
+  /** Called when a process starts executing an order, and again when it ends. */
   readonly onStep: (agent: SimAgent, order: string, isOver: boolean) => void
-  /** Told of each order that comes, by its text. */
+  /** Called with the text of each order that arrives. */
   readonly onOrder: (text: string) => void
-  /** What ends the child of each attempt that runs. */
+  /** A function to kill the child process of each running attempt. */
   readonly children: Map<string, () => void>
   resident: Resident | null
   trap: Trap | null
 }
 
 /**
- * The resident process of an agent: what is gone when it dies. `told`: what was sent last, and the next
- * reading.
+ * The in-memory state of an agent's resident process. `lastReport` has the facts that were last sent and the
+ * timer for the next poll.
  */
 export type Resident = {
   readonly work: Work
@@ -48,7 +48,7 @@ export type Resident = {
   sent: number
 }
 
-/** What is sent while there is no session is not sent at all; the outbox keeps what matters. */
+/** Sends a frame, or rejects if there is no session. Order reports are resent from the outbox. */
 export const tell = (
   agent: SimAgent,
   resident: Resident,

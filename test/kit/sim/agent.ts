@@ -28,7 +28,7 @@ class Killed extends Error {}
 const START = { least: 500, most: 3_000 } as const
 const keyOf = ({ order, attempt }: AttemptId): string => journalName({ order, attempt })
 
-/** The agent's process, and nothing else, is killed; systemd starts it again. */
+/** Kills only the agent's resident process. systemd restarts it. */
 export const killResident = (agent: SimAgent): void => {
   endResident(agent, true)
   startSoon(agent)
@@ -51,12 +51,12 @@ const startSoon = (agent: SimAgent): void => {
   })
 }
 
-/** All children of steps are killed; the resident process starts them again. */
+/** Kills all step processes. The resident process restarts them. */
 export const killChildren = (agent: SimAgent): void => {
   for (const end of agent.children.values()) end()
 }
 
-/** The power of the host goes, and comes back after a while. What was not on the disk yet is lost. */
+/** Powers a host off and boots it again after `forMs`. Data that wasn't on disk yet is lost. */
 export const loseHost = (
   agent: SimAgent,
   { forMs, isOrderly }: { readonly forMs: number; readonly isOrderly: boolean },
@@ -77,14 +77,14 @@ export const loseHost = (
   })
 }
 
-/** The power of the host goes, and it never comes back; one that is off stays so. */
+/** Powers a host off permanently, even if it was already off and due to boot. */
 export const loseForGood = (agent: SimAgent): void => {
   agent.machine.isGone = true
   agent.world.note(`${agent.machine.name}: never comes back`)
   loseHost(agent, { forMs: 0, isOrderly: false })
 }
 
-/** Half of a record is on the disk when the power goes: it was never promised. */
+/** Simulates a power cut in the middle of a journal append, before the record was acknowledged. */
 const tear = (agent: SimAgent, id: AttemptId, record: JournalRecord): void => {
   const bytes = encodeRecord(record)
   appendFileSync(
@@ -93,7 +93,7 @@ const tear = (agent: SimAgent, id: AttemptId, record: JournalRecord): void => {
   )
 }
 
-/** Called around each record: dies where the trap is set. */
+/** Returns the hook that runs before and after each journal append and triggers an armed crash trap. */
 const hookOf =
   (
     agent: SimAgent,
@@ -173,7 +173,7 @@ const reported = (agent: SimAgent, work: Work, report: OrderReport): void => {
   if (hasEnded(report)) factsSoon(agent, resident, { ms: 20, isOwed: true })
 }
 
-/** Starts the resident process: it goes on with what its journals hold, and looks for the coordinator. */
+/** Starts the resident process, which resumes its journaled orders and dials the coordinator. */
 export const startResident = (agent: SimAgent): void => {
   const { world } = agent
   mkdirSync(agent.dir, { recursive: true })
@@ -256,7 +256,7 @@ const open = async (agent: SimAgent, resident: Resident): Promise<boolean> => {
   return true
 }
 
-/** Told as long as the session lasts: an old one is not planned on. */
+/** The inventory is resent while the session lasts, because the planner doesn't use stale inventories. */
 const INVENTORY_EVERY = 600_000
 
 const tellInventory = async (agent: SimAgent, resident: Resident): Promise<void> => {

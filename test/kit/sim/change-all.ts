@@ -11,16 +11,16 @@ import { LATER_VERSION, upgraded } from './stories.ts'
 
 const MINUTE = 60_000
 
-/** `20:31` */
+/** Formats a time as `20:31` (UTC). */
 const clockOf = (time: number): string => new Date(time).toISOString().slice(11, 16)
 
-/** A window that opens with the next minute, and is closed for a minute each day. */
+/** Returns a maintenance window that opens at the next minute and is closed for only one minute a day. */
 const windowFrom = (now: number): string => {
   const opens = Math.ceil((now + 1) / MINUTE) * MINUTE
   return `${clockOf(opens)}-${clockOf(opens - MINUTE)}`
 }
 
-/** Has all hosts go over to a later k3s. */
+/** Plans and approves an upgrade of all hosts to a later k3s. */
 export const upgradeAll = async (site: Site, person: Person, coordinator: SimCoordinator): Promise<void> => {
   const { context } = coordinator
   const { spec } = parseSpec(upgraded(site.story.specs.at(-1) ?? '', windowFrom(context.now())))
@@ -30,10 +30,10 @@ export const upgradeAll = async (site: Site, person: Person, coordinator: SimCoo
   site.world.note(`the upgrade is approved, with the window ${spec.upgrade?.window ?? ''}`)
 }
 
-/** True where it is stored that the cluster goes over. */
+/** True if the stored spec has the later k3s version. */
 export const isUpgraded = (_world: World, { spec }: ClusterRow): boolean => spec.k3s.version === LATER_VERSION
 
-/** Has k3s on all hosts make new certificates. */
+/** Plans and approves a rotation of the k3s certificates on all hosts. */
 export const rotateAll = async (site: Site, person: Person, coordinator: SimCoordinator): Promise<void> => {
   const { context } = coordinator
   const cluster = context.world.clusters.get('home')
@@ -44,6 +44,6 @@ export const rotateAll = async (site: Site, person: Person, coordinator: SimCoor
   site.world.note('new certificates are approved')
 }
 
-/** True where it is stored that there are to be new ones. */
+/** True if the certificate rotation is stored in the cluster's config. */
 export const isRotated = (_world: World, { settled }: ClusterRow): boolean =>
   settled.rotated?.certificates !== undefined

@@ -23,15 +23,12 @@ import type { SimWorld } from './world.ts'
 type Session = { readonly session: HubSession; readonly link: Link }
 
 /**
- * A run of the real coordinator: real database, planner, dispatch and intake. `commits`: how many calls of
- * the commit hook it has left to live.
+ * One process lifetime of the real coordinator, with its real database, planner, dispatch and session
+ * handlers.
  */
 export type SimCoordinator = {
   readonly context: Context
-  /**
-   * Does something that it does; what kills it meanwhile ends it whole. Null where it did not live to the end
-   * of it.
-   */
+  /** Runs work as the coordinator. Returns null if the coordinator is dead or is killed during the work. */
   readonly does: <T>(work: () => Promise<T>) => Promise<T | null>
   readonly accept: (agent: SimAgent, link: Link) => Promise<boolean>
   readonly enrol: (agent: SimAgent, labels: Readonly<Record<string, string>>) => Promise<void>
@@ -40,8 +37,8 @@ export type SimCoordinator = {
 }
 
 /**
- * What a run of the coordinator needs; `onPlan` is called after each plan, `onCommit` with each call of the
- * commit hook: true kills it there.
+ * `onPlan` is called after each reconcile. `onCommit` is called from the commit hook, and kills the
+ * coordinator there by returning true.
  */
 export type CoordinatorOptions = {
   readonly world: SimWorld
@@ -53,7 +50,7 @@ export type CoordinatorOptions = {
 
 const PACE = 250
 const TICK = 5_000
-/** So often the coordinator looks what it has to do by itself. */
+/** How often the coordinator runs its background tasks. */
 const TASKS_EVERY_MS = 30_000
 const DAY = 86_400_000
 
@@ -73,7 +70,7 @@ const here = ({ watched }: Inner): Context => {
   return watched.context
 }
 
-/** A hub without sockets: a session is one end of a simulated link. */
+/** A session hub without sockets. Each session is one end of a simulated link. */
 const hubOf = ({ sessions }: Inner): Hub => ({
   attach: () => undefined,
   handleUpgrade: () => undefined,
@@ -103,7 +100,7 @@ const openContext = async (inner: Inner): Promise<Opened | null> => {
     assetsFolder: `${options.root}/assets`,
     version: '0.1.0',
     log,
-    now: () => Math.floor(world.timeline.now() + ahead), // whole ms, as a real clock has them
+    now: () => Math.floor(world.timeline.now() + ahead), // Use integer milliseconds, like a real clock.
     patienceMs: 0,
     freeBytes: async () => 1e12,
     onCommit,
@@ -115,7 +112,7 @@ const openContext = async (inner: Inner): Promise<Opened | null> => {
   return opened
 }
 
-/** Starts a coordinator on its folder, as it is; null where it is killed before it is up. */
+/** Starts a coordinator on its existing data directory. Returns null if it is killed during startup. */
 export const startCoordinator = async (options: CoordinatorOptions): Promise<SimCoordinator | null> => {
   const inner: Inner = {
     world: options.world,
@@ -164,7 +161,7 @@ type Does = SimCoordinator['does']
 
 const isOver = (after: { readonly isOver: boolean }): boolean => after.isOver
 
-/** Whoever kills it in the middle ends all of it: sessions are cut, what was not committed is gone. */
+/** If the coordinator is killed during the work, its sessions are cut and uncommitted changes are lost. */
 const doing = (inner: Inner, { opened }: Opened): Does => {
   const after = { isOver: false }
   return async (work) => {

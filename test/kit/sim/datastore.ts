@@ -5,21 +5,18 @@ import { settingOf } from '../fake-host/setting-of.ts'
 import { textOf } from './disk.ts'
 import type { Machine, SimStore, SimWorld } from './world.ts'
 
-/** The folder of a server's data. */
 export const SERVER = `${K3S.data}/server`
-/** Where a server notes its member of etcd; etcd has begun where it is. */
+/** The file that records a server's etcd membership. It exists once etcd has been initialized. */
 export const MEMBER = `${SERVER}/db/etcd/member/wal`
-/** Where a server notes the name of its member. */
 export const NAME = `${SERVER}/db/etcd/name`
-/** The mark of a member that was taken out. */
+/** The marker file of an etcd member that was removed. */
 export const TOMBSTONE = `${SERVER}/db/etcd/tombstone`
-/** The datastore of a server on SQLite. */
 export const SQLITE = `${SERVER}/db/state.db`
 
-/** k3s ends by itself with what it logs last. */
+/** Makes the simulated k3s exit, with this message as its last log line. */
 export class Fatal extends Error {}
 
-/** What the settings of a k3s say. */
+/** The k3s settings that the simulation uses. */
 export type Config = {
   readonly join: string
   readonly init: boolean
@@ -27,23 +24,24 @@ export type Config = {
   readonly version: string
 }
 
-/** The settings of a k3s, whose ever it is. */
+/** Returns the text of a host's k3s config, whether Drover manages that k3s or has released it. */
 export const settingsOn = ({ disk }: Machine): string =>
   textOf(disk, K3S.dropIn) ?? textOf(disk, K3S.released) ?? ''
 
-/** The token that k3s of a role goes by, whose ever it is. */
+/** Returns the token that k3s uses in a role, whether Drover manages that k3s or has released it. */
 export const tokenOn = ({ disk }: Machine, role: 'server' | 'agent' = 'server'): string =>
   (role === 'server'
     ? (textOf(disk, K3S.serverToken) ?? textOf(disk, K3S.releasedServerToken))
     : (textOf(disk, K3S.agentToken) ?? textOf(disk, K3S.releasedAgentToken))) ?? ''
 
-/** One CA for each cluster: what it is doesn't matter here, only that joiners look for it. */
+/**
+ * Derives one CA hash per cluster from its token. The value is arbitrary, and joining nodes only compare it.
+ */
 export const caNow = (server: Machine): string =>
   createHash('sha256')
     .update(bareToken(tokenOn(server)))
     .digest('hex')
 
-/** Reads the settings of a host. */
 export const configOf = (machine: Machine): Config => {
   const { disk } = machine
   const text = settingsOn(machine)
@@ -55,7 +53,7 @@ export const configOf = (machine: Machine): Config => {
   }
 }
 
-/** A datastore with nothing in it. */
+/** Creates an empty datastore and adds it to the simulation. */
 export const newStore = (world: SimWorld, kind: SimStore['kind']): SimStore => {
   const now = world.timeline.now()
   const store: SimStore = {
@@ -74,17 +72,16 @@ export const newStore = (world: SimWorld, kind: SimStore['kind']): SimStore => {
   return store
 }
 
-/** A member of etcd, and of which. */
+/** An etcd member and the datastore that it belongs to. */
 export type Own = { readonly store: SimStore; readonly member: string }
 
-/** A datastore by its id. */
 export const storeNamed = ({ stores }: SimWorld, id: string): SimStore => {
   const found = stores.find((store) => store.id === id)
   if (found === undefined) throw new Fatal(`no datastore ${id}`)
   return found
 }
 
-/** The member that a host has by its disk; null where its etcd has not begun. */
+/** Reads a host's etcd membership from its disk. Returns null if its etcd isn't initialized. */
 export const readOwn = (world: SimWorld, { disk }: Machine): Own | null => {
   const text = textOf(disk, MEMBER)
   if (text === null) return null
@@ -92,7 +89,7 @@ export const readOwn = (world: SimWorld, { disk }: Machine): Own | null => {
   return { store: storeNamed(world, store), member }
 }
 
-/** What a server has certificates in. */
+/** The certificate and key files of a server. */
 export const TLS = [
   'etcd/server-ca.crt',
   'etcd/client.crt',
@@ -102,7 +99,7 @@ export const TLS = [
   'client-admin.key',
 ].map((name) => `${SERVER}/tls/${name}`)
 
-/** The objects of every cluster, in the words of its datastore. */
+/** The datastore keys of the objects that every simulated cluster has. */
 export const OBJECTS = [
   '/registry/namespaces/default',
   '/registry/secrets/default/one',

@@ -12,8 +12,8 @@ type File = {
 }
 
 /**
- * The files of a simulated host, in memory: whatever was written when the power goes is still there, but for
- * what lives in memory on a real one.
+ * The in-memory files of a simulated host. All writes survive a power cut, except under paths that are
+ * volatile on a real host.
  */
 export type Disk = Map<string, File>
 
@@ -26,13 +26,13 @@ const makeFolders = (disk: Disk, path: string): void => {
   disk.set(path, { ...NO_FILE, kind: 'folder' })
 }
 
-/** Writes a text, as a program of the host does. */
+/** Writes a text file, creating its parent directories. */
 export const putText = (disk: Disk, path: string, text: string): void => {
   makeFolders(disk, dirname(path))
   disk.set(path, { ...NO_FILE, kind: 'file', bytes: new TextEncoder().encode(text), mode: 0o600 })
 }
 
-/** The text of a file; null where there is none. */
+/** Returns a file's text, or null if it doesn't exist. */
 export const textOf = (disk: Disk, path: string): string | null => {
   const file = disk.get(path)
   return file?.kind === 'file' ? new TextDecoder().decode(file.bytes) : null
@@ -47,12 +47,12 @@ const have = (disk: Disk, path: string): File => {
 const within = (disk: Disk, path: string): readonly string[] =>
   [...disk.keys()].filter((one) => one === path || one.startsWith(`${path}/`))
 
-/** Removes a path with all that is below it. */
+/** Removes a path recursively. */
 export const dropTree = (disk: Disk, path: string): void => {
   for (const one of within(disk, path)) disk.delete(one)
 }
 
-/** Moves a path with all that is below it. */
+/** Moves a path recursively. */
 export const moveTree = (disk: Disk, from: string, to: string): void => {
   makeFolders(disk, dirname(to))
   for (const path of within(disk, from)) {
@@ -76,7 +76,7 @@ const namesIn = (disk: Disk, path: string): readonly string[] | null => {
   return names.toSorted()
 }
 
-/** The half of a host that reads these files. */
+/** Implements the host's file reading interface on a simulated disk. */
 export const readsOf = (disk: Disk): FilesReader => ({
   read: async (path, maxBytes = 1_048_576) => {
     const file = disk.get(path)
@@ -118,7 +118,7 @@ const put = (disk: Disk, path: string, file: File): void => {
   disk.set(path, file)
 }
 
-/** The half of a host that changes them. */
+/** Implements the host's file writing interface on a simulated disk. */
 export const changesOf = (disk: Disk, now: () => number): Omit<FilesWriter, keyof FilesReader> => ({
   write: async (path, content, mode) =>
     put(disk, path, {

@@ -13,10 +13,10 @@ import {
 } from './world.ts'
 
 const ELECTION = 1_500
-/** A learner has caught up after so long. */
+/** How long a learner takes to catch up. */
 const SYNC = 600
 
-/** True while the etcd process of a member runs. */
+/** True while a member's etcd process is running. */
 export const isUp = (world: SimWorld, store: SimStore, { id, machine }: SimMember): boolean => {
   const etcd = machineOf(world, machine).k3s?.etcd ?? null
   return etcd?.store === store && etcd.member === id
@@ -25,7 +25,7 @@ export const isUp = (world: SimWorld, store: SimStore, { id, machine }: SimMembe
 const hears = (world: SimWorld, a: SimMember, b: SimMember): boolean =>
   hear(world, machineOf(world, a.machine), machineOf(world, b.machine))
 
-/** How many of the votes a member gets together, its own among them. */
+/** Counts the running voters that a member can reach, including itself. */
 const votesFor = (world: SimWorld, store: SimStore, member: SimMember): number =>
   votersOf(store.members).filter((other) => isUp(world, store, other) && hears(world, member, other)).length
 
@@ -34,20 +34,20 @@ const canLead = (world: SimWorld, store: SimStore, member: SimMember): boolean =
   isUp(world, store, member) &&
   votesFor(world, store, member) >= quorumOf(votersOf(store.members).length)
 
-/** The member that leads, and hears enough of the others, now; null where there is none. */
+/** Returns the current leader if it still reaches a quorum, and null otherwise. */
 export const leaderOf = (world: SimWorld, store: SimStore): SimMember | null => {
   const leader = store.members.find(({ id }) => id === store.leader)
   return leader !== undefined && canLead(world, store, leader) ? leader : null
 }
 
-/** True where a machine hears the etcd of another one at its peer URL. */
+/** True if a machine can reach the etcd at a peer URL. */
 export const hearsPeer = (world: SimWorld, machine: Machine, peer: string): boolean =>
   world.machines.some(
     (other) =>
       peer === peerUrl(other.ip) && (other.k3s?.etcd ?? null) !== null && hear(world, machine, other),
   )
 
-/** True where a machine's own member runs and hears the leader: what goes through raft is answered there. */
+/** True if a machine's etcd member is running and can reach the leader, so raft requests succeed there. */
 export const reachesLeader = (world: SimWorld, { k3s }: Machine): boolean => {
   const own = k3s?.etcd ?? null
   const member = own?.store.members.find(({ id }) => id === own.member)
@@ -80,8 +80,8 @@ const link = (world: SimWorld, store: SimStore, member: SimMember): void => {
 }
 
 /**
- * What k3s on the leader does by its clock: votes for learners that have caught up, and the end of those that
- * do not move.
+ * Simulates the periodic check by k3s on the leader, which promotes learners that have caught up and removes
+ * stalled ones.
  */
 const lookAfterLearners = (world: SimWorld, store: SimStore): void => {
   const leader = leaderOf(world, store)
@@ -110,7 +110,7 @@ const vote = (
   world.deed({ what: 'promote', machine: member.machine, store, by })
 }
 
-/** Half a second of every etcd. */
+/** Advances every simulated etcd cluster by one half-second tick. */
 export const passEtcd = (world: SimWorld): void => {
   for (const store of world.stores) {
     if (store.kind === 'sqlite') continue
@@ -120,7 +120,7 @@ export const passEtcd = (world: SimWorld): void => {
   }
 }
 
-/** The members as the leader sees them now. */
+/** Lists the members as the leader currently sees them. */
 const seenIn = (world: SimWorld, { members, leader }: SimStore): readonly SeenMember[] => {
   const now = world.timeline.now()
   return members.map(({ id, name, learner, synced, linkedAt }) => ({
@@ -132,7 +132,7 @@ const seenIn = (world: SimWorld, { members, leader }: SimStore): readonly SeenMe
   }))
 }
 
-/** Adds a learner, which has no name until it starts; gives it, or what etcd refuses with. */
+/** Adds a learner, which has no name until it starts. Returns the member or etcd's refusal. */
 export const addLearner = (
   world: SimWorld,
   store: SimStore,
@@ -147,7 +147,7 @@ export const addLearner = (
   return member
 }
 
-/** A member with an id of its own. */
+/** Creates a member with a random ID. */
 export const newMember = (
   world: SimWorld,
   { machine, name, learner }: { readonly machine: Machine; readonly name: string; readonly learner: boolean },
@@ -165,10 +165,10 @@ export const newMember = (
   }
 }
 
-/** A request that the member of an id changes, and the order that has it. */
+/** The member to change, and the ID of the order that requested it. */
 type Change = { readonly id: string; readonly by: string | null }
 
-/** Gives a learner its vote; gives what etcd refuses with, or null. */
+/** Promotes a learner. Returns etcd's refusal, or null on success. */
 export const promote = (world: SimWorld, store: SimStore, { id, by }: Change): Refusal | null => {
   const refusal = againstPromoting(seenIn(world, store), id)
   const member = store.members.find((one) => one.id === id)
@@ -176,7 +176,7 @@ export const promote = (world: SimWorld, store: SimStore, { id, by }: Change): R
   return refusal
 }
 
-/** Takes a member out; whoever it was is told so when it hears from the others. */
+/** Removes a member unconditionally. The member finds out when it next reaches another one. */
 export const removeMember = (world: SimWorld, store: SimStore, { id, by }: Change): void => {
   const member = store.members.find((one) => one.id === id)
   if (member === undefined) return
@@ -186,7 +186,7 @@ export const removeMember = (world: SimWorld, store: SimStore, { id, by }: Chang
   world.deed({ what: 'remove', machine: member.machine, store, by })
 }
 
-/** Takes a member out where etcd lets it go; gives what it refuses with, or null. */
+/** Removes a member if etcd allows it. Returns etcd's refusal, or null on success. */
 export const takeOut: typeof promote = (world, store, change) => {
   const refusal = againstRemoving(seenIn(world, store), change.id)
   if (refusal === null) removeMember(world, store, change)

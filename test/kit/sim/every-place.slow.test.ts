@@ -10,7 +10,7 @@ beforeAll(async () => {
 })
 afterAll(() => rmSync(held.template, { recursive: true, force: true }))
 
-/** Kills at each place until there is none left. */
+/** Reruns the story with a crash at each successive point, until the crash point is no longer reached. */
 const everywhere = async (
   name: string,
   disturb: (left: number) => Disturbance,
@@ -25,8 +25,8 @@ const everywhere = async (
 }
 
 /**
- * With how many records of each host, and how many commits, there are at least: fewer would mean that the
- * trap is not reached.
+ * Each story has a minimum number of journal and commit crash points. Fewer would mean that the crash isn't
+ * being triggered.
  */
 describe.each([
   ['one-to-three', 30, 120],

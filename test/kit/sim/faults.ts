@@ -4,7 +4,10 @@ import type { SimCoordinator } from './coordinator.ts'
 import { killK3s } from './systemd.ts'
 import { between, COORDINATOR, type SimWorld } from './world.ts'
 
-/** What faults are done to; `trapCommit`: the coordinator dies at its n-th commit hook from now on. */
+/**
+ * The parts of a simulation that faults act on. `trapCommit` kills the coordinator at its n-th commit hook
+ * call from now.
+ */
 export type Victims = {
   readonly world: SimWorld
   readonly agents: readonly SimAgent[]
@@ -23,7 +26,7 @@ const cut = ({ world }: Victims, ways: readonly string[], ms: number): void => {
   })
 }
 
-/** One way or both, as it falls. */
+/** Randomly picks one direction of a connection, or both. */
 const waysOf = ({ world }: Victims, a: string, b: string): readonly string[] => {
   const ways = [`${a}>${b}`, `${b}>${a}`]
   const fell = between(world, 0, 2)
@@ -40,7 +43,7 @@ const fromAnother: Fault = (victims, { machine }) => {
     cut(victims, waysOf(victims, machine.name, other.machine.name), between(victims.world, 2_000, 90_000))
 }
 
-/** From all other hosts, and the coordinator too where it so falls. */
+/** Partitions a host from all other hosts, and half of the time from the coordinator too. */
 const fromAll: Fault = (victims, { machine }) => {
   const others = [
     ...victims.agents.map((agent) => agent.machine.name),
@@ -85,7 +88,10 @@ const FAULTS: readonly Fault[] = [
   },
 ]
 
-/** The clock of the coordinator's machine is set, and it follows: by hours at most, forward or back. */
+/**
+ * Schedules up to two jumps of the coordinator's system clock, by up to two hours either way. Each restarts
+ * the coordinator so it uses the new time.
+ */
 export const planJumps = ({ world, coordinator }: Victims): void => {
   for (let count = between(world, 0, 2); count > 0; count -= 1)
     world.timeline.after(between(world, 0, WINDOW), async () => {
@@ -95,12 +101,12 @@ export const planJumps = ({ world, coordinator }: Victims): void => {
     })
 }
 
-/** So long faults begin, in ms. */
+/** Faults start within this time. */
 export const WINDOW = 100_000
 
 /**
- * Plans some faults for the next minute and a half, by the world's dice, most of them early; some worlds are
- * slower than others.
+ * Schedules seeded random faults within `FAULT_WINDOW_MS`, most of them early. Also randomizes the network
+ * conditions and host speed.
  */
 export const planFaults = (victims: Victims): void => {
   const { world, agents } = victims

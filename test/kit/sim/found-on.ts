@@ -5,7 +5,7 @@ import { caNow, configOf, MEMBER, settingsOn } from './datastore.ts'
 import { textOf } from './disk.ts'
 import type { Machine, SimWorld } from './world.ts'
 
-/** What k3s notes at its Node of what it was started with. */
+/** Returns the startup flags that k3s records on its Node. */
 const flagsOf = (machine: Machine): ExistingK3s['flags'] =>
   Object.fromEntries(
     Object.entries((parse(settingsOn(machine)) ?? {}) as Record<string, unknown>).map(([flag, value]) => [
@@ -16,7 +16,7 @@ const flagsOf = (machine: Machine): ExistingK3s['flags'] =>
 
 const isServer = ({ units }: Machine): boolean => units.get('k3s')?.active === 'active'
 
-/** A server whose CA is that of the cluster: an agent has it from there. */
+/** Finds a server of the machine's cluster, which is where an agent gets its CA. */
 const serverOf = ({ machines }: SimWorld, { k3s }: Machine): Machine | undefined =>
   machines.find((one) => isServer(one) && (k3s?.store ?? null) !== null && one.k3s?.store === k3s?.store) ??
   machines.find(isServer)
@@ -26,7 +26,7 @@ const hashOf = ({ disk }: Machine): string =>
     .update(textOf(disk, K3S.binary) ?? '')
     .digest('hex')
 
-/** What only a server tells. */
+/** The fields that only a server reports. */
 const ofServer = ({ disk, k3s }: Machine): Pick<ExistingK3s, 'datastore' | 'nodes'> => ({
   datastore: disk.has(MEMBER) ? 'etcd' : 'sqlite',
   nodes: [...(k3s?.store?.nodes.keys() ?? [])],
@@ -35,7 +35,7 @@ const ofServer = ({ disk, k3s }: Machine): Pick<ExistingK3s, 'datastore' | 'node
 const isRunning = ({ units }: Machine): boolean =>
   [...units.values()].some(({ active }) => active === 'active')
 
-/** The k3s that runs on a machine without any mark of Drover; nothing where none does. */
+/** Returns the inventory fields for a k3s that Drover doesn't manage. Empty if the machine has none. */
 export const foundOn = (
   world: SimWorld,
   machine: Machine,

@@ -10,8 +10,8 @@ import type { Site } from './site.ts'
 const LIMIT = 1_800_000
 
 /**
- * Stops the run and approves the end of the cluster without the hosts that are gone; false where it is
- * refused.
+ * Cancels the run and approves deleting the cluster without its permanently lost hosts. Returns false if that
+ * is refused.
  */
 const approveEnd = async ({ world }: Site, coordinator: SimCoordinator): Promise<boolean> => {
   const { context } = coordinator
@@ -25,13 +25,13 @@ const approveEnd = async ({ world }: Site, coordinator: SimCoordinator): Promise
   return isApproved(coordinator, () => askDeletion(context, cluster, { by: 'somebody', without }))
 }
 
-/** A k3s that runs and was never taken over, or was given back, is its owner's and stays. */
+/** A running k3s that was never adopted, or was released, isn't Drover's and must stay. */
 const isOwners = ({ k3s, disk }: Site['world']['machines'][number]): boolean =>
   k3s !== null && !disk.has(DROVER.claim)
 
 /**
- * Somebody gives up a cluster of which a host never comes back: that has to be possible, and to leave nothing
- * of it on the others. Says what is wrong.
+ * Deletes a cluster that has a permanently lost host. The deletion must succeed and leave nothing on the
+ * other hosts. Returns the violations.
  */
 export const giveUp = async (site: Site, person: Person): Promise<readonly string[]> => {
   const { timeline, machines, note } = site.world

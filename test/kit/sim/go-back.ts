@@ -7,7 +7,7 @@ import type { Person } from './person.ts'
 import type { Site } from './site.ts'
 import type { SimWorld } from './world.ts'
 
-/** An object that nobody had made yet when the snapshot was taken. */
+/** The key of an object that is created after the snapshot, so a restore must remove it. */
 export const LATER = '/registry/configmaps/default/later'
 
 const makeLater = ({ stores }: SimWorld): void => {
@@ -15,7 +15,7 @@ const makeLater = ({ stores }: SimWorld): void => {
   if (store?.objects.includes(LATER) === false) store.objects = [...store.objects, LATER]
 }
 
-/** Takes a snapshot, and then has the cluster put back to it. */
+/** Takes a snapshot on the first call, and approves restoring the cluster from it on a later call. */
 export const goBack = async (site: Site, person: Person, coordinator: SimCoordinator): Promise<void> => {
   const { context } = coordinator
   const cluster = context.world.clusters.get('home')
@@ -35,5 +35,5 @@ export const goBack = async (site: Site, person: Person, coordinator: SimCoordin
   site.world.note('the way back to a snapshot is approved')
 }
 
-/** True where the way back is stored. */
+/** True if the approved restore is stored in the cluster's config. */
 export const isBack = (_world: World, { settled }: ClusterRow): boolean => settled.incarnation > 1

@@ -6,7 +6,7 @@ import { isNodeReady } from './outcome.ts'
 import type { Site } from './site.ts'
 import type { Machine, SimStore, SimWorld } from './world.ts'
 
-/** Members that are left have a quorum, so each of them has to go on, and nobody is in the way of others. */
+/** If the remaining members have a quorum, each must keep working, and no learner may block other joins. */
 const harmIn = (world: SimWorld, store: SimStore): readonly string[] => {
   const left = world.machines.filter(({ isGone }) => !isGone)
   const voters = votersOf(store.members)
@@ -18,14 +18,14 @@ const harmIn = (world: SimWorld, store: SimStore): readonly string[] => {
     ...store.members.filter(({ learner }) => learner).map(({ machine }) => `${machine} still learns`),
     ...votes.filter((machine) => !isServed(machine)).map(({ name }) => `the API of ${name} does not answer`),
     ...left
-      // A Node that is cordoned is on its way out: its host may be no member any more.
+      // A cordoned Node is being removed, so its host may no longer be a member.
       .filter(({ name }) => store.nodes.get(name)?.cordoned === false)
       .filter((machine) => !isNodeReady(world, store, machine))
       .map(({ name }) => `Node ${name} is not Ready`),
   ]
 }
 
-/** A run that is not done says what it waits for: the host that is gone. */
+/** An unfinished run must name the permanently lost host that it waits for. */
 const silence = ({ world: { machines }, coordinator }: Site): readonly string[] => {
   const world = coordinator()?.context.world
   const run = world?.runs.get('home')
@@ -42,7 +42,7 @@ const silence = ({ world: { machines }, coordinator }: Site): readonly string[] 
       ]
 }
 
-/** What has come to harm beside a host that never comes back. */
+/** Lists the problems on the rest of the cluster after a host is permanently lost. */
 export const harm = (site: Site): readonly string[] => [
   ...site.world.stores
     .filter((store) =>

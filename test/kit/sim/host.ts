@@ -23,7 +23,10 @@ import { reload, showUnit, unitDo } from './systemd.ts'
 import type { Work } from './timeline.ts'
 import { between, type Machine, type SimWorld } from './world.ts'
 
-/** Who looks at a host or changes it: as long as its work lives; `by` is the order that it carries out. */
+/**
+ * The process that accesses a host. Its calls only complete while `work` is alive, and `by` is the ID of the
+ * order that it executes.
+ */
 export type Caller = { readonly work: Work; readonly by: string | null; readonly signal?: AbortSignal }
 
 const OK = { code: 0, stdout: '', stderr: '', timedOut: false } as const
@@ -42,7 +45,7 @@ const copyDatabase = async (world: SimWorld, disk: Disk, { from, to }: DatabaseC
   return keys.length
 }
 
-/** A copy of a member is as its store was when it began. */
+/** An etcd snapshot contains the store as it was when the snapshot started. */
 const copyEtcd = async ({ world, machine, caller }: SimHost, { to }: MemberCopy): Promise<number> => {
   const store = machine.k3s?.etcd?.store
   if (store === undefined) throw new DroverError('etcd.copy', "etcd on this host isn't responding")
@@ -52,7 +55,7 @@ const copyEtcd = async ({ world, machine, caller }: SimHost, { to }: MemberCopy)
   return text.length
 }
 
-/** What the member of a host has and hears; null where none runs. */
+/** Returns the state of a host's etcd member, or null if none is running. */
 const askedOf = (world: SimWorld, machine: Machine): Asked | null => {
   const etcd = machine.k3s?.etcd ?? null
   if (etcd === null) return null
@@ -76,7 +79,7 @@ const answer = (world: SimWorld, machine: Machine, { url, body = '' }: LoopbackR
   return port === String(ETCD_PORTS.gateway) ? askGateway(asked, pathname, body) : null
 }
 
-/** A change of members goes through raft: where the host does not hear the leader nothing answers. */
+/** Membership changes go through raft, so they get no response if the host can't reach the leader. */
 const change = (
   world: SimWorld,
   machine: Machine,
@@ -87,7 +90,6 @@ const change = (
   return answerChange(of.how(world, store, of) ?? store.members)
 }
 
-/** What a host is made of. */
 export type SimHost = { readonly world: SimWorld; readonly machine: Machine; readonly caller: Caller }
 
 const isDead = ({ dead }: Work): boolean => dead
@@ -96,7 +98,7 @@ const never = <T>(): Promise<T> => new Promise(() => undefined)
 
 type Call = (...args: readonly unknown[]) => Promise<unknown>
 
-/** What somebody who is dead asks for never comes, and changes nothing. */
+/** Wraps the host so that calls from a killed process never resolve and change nothing. */
 const whileAlive = (parts: PartsWriter, { work }: Caller): PartsWriter => {
   const through =
     (call: Call): Call =>
@@ -116,7 +118,7 @@ const nothing = async (): Promise<never> => {
   throw new DroverError('step.tool', 'not simulated')
 }
 
-/** A simulated host as steps and the resident process see it. */
+/** Creates the host interface that steps and the resident process use, backed by a simulated machine. */
 export const hostOf = ({ world, machine, caller }: SimHost): HostWriter => {
   const { disk } = machine
   const { by } = caller
@@ -176,7 +178,7 @@ export const hostOf = ({ world, machine, caller }: SimHost): HostWriter => {
   return hostFrom(whileAlive(parts, caller))
 }
 
-/** What the API server of a host says; null where its port is not open. */
+/** Reads readiness and Nodes from a host's API server. Returns null if its port is closed. */
 export const readApi = (world: SimWorld, machine: Machine): HostReading['cluster'] => {
   const { k3s } = machine
   if (k3s?.api !== true) return null

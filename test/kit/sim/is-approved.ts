@@ -3,7 +3,10 @@ import { approve } from '../../../packages/coordinator/src/loop/approve.ts'
 import type { StoredForecast } from '../../../packages/coordinator/src/loop/make-forecast.ts'
 import type { SimCoordinator } from './coordinator.ts'
 
-/** Approves what is forecast; false where that is not `isWanted`, is refused, or is lost with the coordinator. */
+/**
+ * Creates a plan and approves it. Returns false if it fails `isWanted`, is refused, or the coordinator dies
+ * meanwhile.
+ */
 export const isApproved = async (
   coordinator: SimCoordinator,
   predict: () => Promise<StoredForecast>,

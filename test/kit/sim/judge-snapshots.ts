@@ -13,7 +13,10 @@ const isHeld = ({ machines }: SimWorld, name: string): boolean =>
     ),
   )
 
-/** What a server is stopped for that could harm the data: the snapshots that have to be there by then. */
+/**
+ * Lists the snapshots that must exist before a server restarts for an upgrade or certificate rotation, but
+ * don't.
+ */
 export const neededBefore = (
   world: SimWorld,
   { machine: name, store }: Deed,
@@ -30,6 +33,6 @@ export const neededBefore = (
   ].filter((snapshot) => !isHeld(world, snapshot))
 }
 
-/** True where there is no snapshot from before a member of a dead host was taken out. */
+/** True if a dead host's member is removed without a snapshot having been taken first. */
 export const lacksLoss = (world: SimWorld, { machine }: Deed): boolean =>
   !machineOf(world, machine).isOn && !isHeld(world, 'before-loss-')

@@ -7,7 +7,7 @@ import { isUp, leaderOf, reachesLeader } from './etcd.ts'
 import { lacksLoss, neededBefore } from './judge-snapshots.ts'
 import { type Deed, machineOf, type SimMember, type SimStore, type SimWorld } from './world.ts'
 
-/** An order as its host got it: what the judge reads of it. */
+/** The fields of a delivered order that the invariant checker reads. */
 export type KnownOrder = {
   readonly id: string
   readonly kind: string
@@ -16,26 +16,25 @@ export type KnownOrder = {
 }
 
 /**
- * Looks at what etcd, k3s and the steps really did, never at what the planner believed, and notes what must
- * never be: a second initialisation, a snapshot that is put back twice, two clusters side by side, a member
- * that is there twice, two changes of members at once, a quorum lost by an order of ours, and a run that
- * neither goes on nor says why.
+ * Checks what etcd, k3s and the steps actually did, never what the planner believed. It reports a second
+ * initialization, a repeated restore, two live clusters, a duplicate member, concurrent membership changes,
+ * quorum lost through an order, and a run that stalls without a reason.
  */
 export type Judge = {
   readonly faults: readonly string[]
   readonly deeds: readonly Deed[]
   readonly sees: (deed: Deed) => void
-  /** Told twice a second, and of each order that came to a host. */
+  /** Called twice per simulated second. */
   readonly passes: () => void
   readonly knows: (order: KnownOrder) => void
   readonly begins: (order: string) => void
   readonly ends: (order: string) => void
-  /** True where no step runs, and none has begun for so many ms. */
+  /** True if no step is running and none has started for `ms`. */
   readonly isStill: (ms: number) => boolean
   readonly plans: (context: Context) => void
 }
 
-/** A member that was there so long ago still counts as there: whoever plans cannot know better. */
+/** A member that was up this recently still counts as up, because the planner can't know better. */
 const HORIZON = 60_000
 
 type Inner = {
@@ -64,7 +63,7 @@ const incarnationOf = (world: SimWorld, machine: string): number =>
 const isSaved = ({ deeds }: Inner, store: SimStore): boolean =>
   deeds.some((deed) => deed.what === 'save' && deed.store === store)
 
-/** A first start that was cut short before anything was saved may be made again, on the same host. */
+/** A first start may be repeated on the same host if it was interrupted before anything was saved. */
 const judgeInitialise = (inner: Inner, deed: Deed): void => {
   const world = inner.world()
   const before = inner.deeds.filter(
@@ -79,12 +78,12 @@ const judgeInitialise = (inner: Inner, deed: Deed): void => {
   }
 }
 
-/** Whoever serves a datastore without the objects of the one before has lost them. */
+/** Serving an empty datastore means that the previous one's objects were lost. */
 const judgeServe = (inner: Inner, { machine, store }: Deed): void => {
   if (store?.objects.length === 0) fault(inner, `${machine} serves a cluster without its objects`)
 }
 
-/** Whoever puts a snapshot back once its cluster is served loses what was done in it. */
+/** Restoring a snapshot again after the restored cluster has served requests would lose the writes since. */
 const judgeReset = (inner: Inner, { machine, store }: Deed): void => {
   const made = inner.deeds
     .filter((deed) => deed.what === 'reset' && deed.store !== store)
@@ -101,11 +100,11 @@ const judgeAdd = (inner: Inner, { machine, store }: Deed): void => {
 const wasThere = ({ world, seenAt }: Inner, id: string): boolean =>
   world().timeline.now() - (seenAt.get(id) ?? -HORIZON - 1) <= HORIZON
 
-/** True for a member that came up since the judge looked last: it answers for itself already. */
+/** True for a member that came up since the checker's last tick and already responds. */
 const isThereNow = (inner: Inner, { machine }: SimMember): boolean =>
   reachesLeader(inner.world(), machineOf(inner.world(), machine))
 
-/** How many of the others would go on voting, as far as anybody can know. */
+/** Counts the other voters that are up, as far as the planner could know. */
 const othersOf = (inner: Inner, store: SimStore, machine: string): number =>
   votersOf(store.members).filter(
     (member) => member.machine !== machine && (wasThere(inner, member.id) || isThereNow(inner, member)),
@@ -127,10 +126,10 @@ const judgeLoss = (inner: Inner, { machine, store, by, what }: Deed): void => {
     fault(inner, `${machine}: ${what} leaves too few of ${String(voters)} members`)
 }
 
-/** Orders that end an incarnation of the cluster, and its members with it. */
+/** Steps that end a cluster's incarnation, and with it all of its members. */
 const ENDS: readonly string[] = ['k3s.restore', 'k3s.set-aside']
 
-/** A server whose k3s runs is only stopped by a start that finds a snapshot, and never for being taken over. */
+/** A running server may only be restarted once the required snapshot exists, and never for an adoption. */
 const judgeRestart = (inner: Inner, deed: Deed, { params }: KnownOrder): void => {
   const { role, ...rest } = params as { readonly role?: string; readonly certificates?: number }
   if ([...inner.orders.values()].some(({ kind }) => kind === 'k3s.adopt'))
@@ -187,7 +186,10 @@ const standingOf = (world: SimWorld, id: HostId): Standing => {
   return own.some(({ learner }) => !learner) ? 'voter' : 'learner'
 }
 
-/** Members that a step which runs now is changing; to promote or remove one that is not there changes nothing. */
+/**
+ * Checks that the running steps change at most one member. Promoting or removing an absent member doesn't
+ * count.
+ */
 const judgeChanges = (inner: Inner): void => {
   const world = inner.world()
   const ids = [...inner.running.keys()].flatMap((id) => {
@@ -234,7 +236,7 @@ const count = (running: Map<string, number>, id: string, by: number): void => {
   else running.delete(id)
 }
 
-/** A judge of a world; that may be made after it. */
+/** Creates an invariant checker. It takes a getter because the simulation may be created afterwards. */
 export const createJudge = (world: () => SimWorld): Judge => {
   const inner: Inner = {
     world,

@@ -37,7 +37,7 @@ import {
 
 const BALANCER = `${K3S.data}/agent/etc/k3s-agent-load-balancer.json`
 
-/** A run of k3s: what it may do to its unit, and the order that had it started. */
+/** A simulated k3s process, with callbacks to its unit and the ID of the order that started it. */
 export type K3sRun = {
   readonly world: SimWorld
   readonly machine: Machine
@@ -45,37 +45,37 @@ export type K3sRun = {
   readonly k3s: SimK3s
   readonly by: string | null
   readonly log: (level: string, text: string) => void
-  /** The unit says that it is up. */
+  /** Signals systemd that the unit is ready. */
   readonly ready: () => void
 }
 
 const pause = ({ world, k3s }: K3sRun, least: number, most = least): Promise<void> =>
   world.timeline.pause(k3s.work, between(world, least, most))
 
-/** Work, of which slow machines have more. */
+/** Simulates work that takes longer on slow machines. */
 const labour = ({ world, k3s }: K3sRun, least: number, most: number): Promise<void> =>
   world.timeline.pause(k3s.work, between(world, least, most) * world.weather.slow)
 
-/** True where a server's API answers: its port is open, and its datastore takes writes. */
+/** True if a server's API port is open and its datastore accepts writes. */
 export const isApiReady = (world: SimWorld, machine: Machine): boolean => {
   const { k3s } = machine
   if (k3s?.api !== true) return false
   return k3s.etcd === null || reachesLeader(world, machine)
 }
 
-/** A unit of Drover's notes that it was up; that of k3s's own installer doesn't. */
+/** Drover's unit writes a marker once k3s is up. The upstream installer's unit doesn't. */
 const noteActive = ({ machine: { disk }, unit }: K3sRun): void => {
   if (unitIsOurs(textOf(disk, `/etc/systemd/system/${unit}.service`) ?? ''))
     putText(disk, DROVER.wasActive, '')
 }
 
-/** What a member leaves on its disk. */
+/** Writes an etcd member's certificates and membership file to disk. */
 export const putMember = ({ machine: { disk } }: Pick<K3sRun, 'machine'>, { store, member }: Own): void => {
   for (const path of TLS) putText(disk, path, 'pem')
   putText(disk, MEMBER, JSON.stringify({ store: store.id, member }))
 }
 
-/** The name of a host's member, chosen once and kept with its data. */
+/** Returns the name of a host's etcd member, generating and storing it on first use. */
 export const memberName = (
   { world, machine: { disk } }: Pick<K3sRun, 'world' | 'machine'>,
   node: string,
@@ -85,7 +85,10 @@ export const memberName = (
   return name
 }
 
-/** The first server of a cluster: its member is there at once, its certificates are saved a while after. */
+/**
+ * Starts a cluster's first server. Its member exists immediately, but its certificates are saved only after a
+ * delay.
+ */
 const initialise = async (run: K3sRun, config: Config): Promise<void> => {
   const { world, machine, k3s } = run
   const store = newStore(world, 'etcd')
@@ -104,8 +107,8 @@ const initialise = async (run: K3sRun, config: Config): Promise<void> => {
 }
 
 /**
- * The first start on etcd of a server that was on SQLite: all is copied, then the file is renamed. Where that
- * is cut short the next start does not go on with it.
+ * Migrates a server from SQLite on its first start with etcd: copies all objects, then renames the file. An
+ * interrupted migration isn't resumed.
  */
 const moveToEtcd = async (run: K3sRun, config: Config): Promise<void> => {
   const { world, machine, k3s } = run
@@ -140,7 +143,7 @@ const onSqlite = async (run: K3sRun, config: Config): Promise<void> => {
   await serve(run, store, config)
 }
 
-/** A member that was taken out learns of it from the others, and does nothing more until it is started again. */
+/** A removed member finds out from another member, and then stays idle until it is restarted. */
 const isLost = ({ world, machine, k3s }: K3sRun): boolean => {
   const { etcd } = k3s
   if (etcd === null || !etcd.store.gone.has(etcd.member)) return false
@@ -169,7 +172,7 @@ const isVoting = ({ world, machine, k3s: { etcd } }: K3sRun): boolean =>
   etcd?.store.members.some(({ id, learner }) => id === etcd.member && !learner) === true &&
   reachesLeader(world, machine)
 
-/** k3s goes on once its own member votes and hears the leader. */
+/** Waits until the local member is a voter and can reach the leader. */
 const awaitVote = async (run: K3sRun, own: Own): Promise<void> => {
   run.k3s.etcd = own
   for (let looks = 0; !isVoting(run); looks += 1) {
@@ -205,7 +208,7 @@ const requireServer = async (run: K3sRun, join: string): Promise<Machine> => {
   return target
 }
 
-/** One try to get into etcd: the member that is ours, or what is in the way for now. */
+/** Makes one attempt to join etcd. Returns the membership, or the log message for a temporary refusal. */
 const tryJoin = (run: K3sRun, target: Machine, node: string): Own | string => {
   const { world, machine } = run
   const store = target.k3s?.etcd?.store
@@ -221,7 +224,7 @@ const tryJoin = (run: K3sRun, target: Machine, node: string): Own | string => {
   return 'id' in added ? { store, member: added.id } : waitsToJoin(added.message)
 }
 
-/** A member has a name once it has started. */
+/** A member gets its name when it first starts. */
 const startMember = (run: K3sRun, own: Own, node: string): void => {
   const member = own.store.members.find(({ id }) => id === own.member)
   if (member !== undefined) member.name = memberName(run, node)
@@ -237,13 +240,13 @@ const join = async (run: K3sRun, config: Config): Promise<void> => {
     await pause(run, 1_000)
     own = tryJoin(run, target, config.node)
   }
-  await labour(run, 20, 400) // what is cut here is a member that was added and never began
+  await labour(run, 20, 400) // A crash here leaves a member that was added but never started.
   startMember(run, own, config.node)
   await awaitVote(run, own)
   await serve(run, own.store, config)
 }
 
-/** The API and the kubelet; from here on the unit is active. */
+/** Starts the API and the kubelet, and marks the unit as active. */
 const serve = async (run: K3sRun, store: SimStore, config: Config): Promise<void> => {
   const { world, machine, k3s } = run
   k3s.store = store
@@ -263,10 +266,7 @@ const serve = async (run: K3sRun, store: SimStore, config: Config): Promise<void
   await beNode(run, config, () => (isApiReady(world, machine) ? store : null))
 }
 
-/**
- * The kubelet registers its Node, makes it Ready, and tells every few seconds that it is there, wherever an
- * API takes it.
- */
+/** Registers the Node, makes it Ready, and sends a heartbeat every few seconds to any reachable API. */
 const beNode = async (run: K3sRun, { node, version }: Config, find: () => SimStore | null): Promise<void> => {
   const { world, machine } = run
   let isReady = false
@@ -322,7 +322,7 @@ const runServer = async (run: K3sRun): Promise<void> => {
   await BEGIN[how](run, config)
 }
 
-/** An agent gets in by the server that its settings name; afterwards any server that it knows will do. */
+/** An agent first joins through its configured server. After that it can use any server that it knows. */
 const runAgent = async (run: K3sRun): Promise<void> => {
   const { world, machine } = run
   const config = configOf(machine)
@@ -356,7 +356,7 @@ const runAgent = async (run: K3sRun): Promise<void> => {
   })
 }
 
-/** Runs k3s until it ends by itself; gives what it logs last. A killed one never gives anything. */
+/** Runs k3s until it exits, and returns its last log message. Never resolves if the process is killed. */
 export const runK3s = async (run: K3sRun): Promise<string> => {
   try {
     await (run.unit === 'k3s' ? runServer(run) : runAgent(run))

@@ -6,7 +6,7 @@ import type { Machine, SimNode, SimStore, SimWorld } from './world.ts'
 
 type Answer = LoopbackAnswer | null
 
-/** The host whose API is asked, and the order that asks. */
+/** The machine that runs kubectl, and the ID of the order that calls it. */
 export type Asking = { readonly machine: Machine; readonly by: string | null }
 
 const ran = (code: number, stdout: string, stderr = ''): RunResult => ({
@@ -16,7 +16,7 @@ const ran = (code: number, stdout: string, stderr = ''): RunResult => ({
   timedOut: false,
 })
 
-/** A k3s takes the etcd member of a Node that is deleted out, a second later. */
+/** Deletes a Node. k3s removes its etcd member a second later. */
 const erase = (
   world: SimWorld,
   store: SimStore,
@@ -62,7 +62,7 @@ const VERBS: Readonly<Record<string, (world: SimWorld, asked: Asked) => RunResul
     type === 'node' ? erase(world, store, { name, by }) : ran(0, ''),
 }
 
-/** The kubectl of a host: drain, uncordon, label and delete of Nodes. */
+/** Simulates kubectl's drain, uncordon, label and delete for Nodes. */
 export const runKubectl = (world: SimWorld, { machine, by }: Asking, args: readonly string[]): RunResult => {
   const store = machine.k3s?.store ?? null
   if (store === null || !isApiReady(world, machine))
@@ -74,7 +74,7 @@ export const runKubectl = (world: SimWorld, { machine, by }: Asking, args: reado
   return VERBS[args[0] ?? '']?.(world, { store, by, args }) ?? ran(0, '')
 }
 
-/** What the API server of a host answers to its administrator; null where its port is not open. */
+/** Handles an admin request to a host's API server. Returns null if its port is closed. */
 export const askApi = (world: SimWorld, machine: Machine, path: string): Answer => {
   const { k3s } = machine
   if (k3s?.api !== true) return null

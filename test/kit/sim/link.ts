@@ -1,9 +1,9 @@
 import { between, COORDINATOR, isOpen, type SimWorld } from './world.ts'
 
-/** One message on its way, as it is after the wire has opened it. */
+/** A decoded message in transit. */
 export type Frame = { readonly t: string; readonly body: unknown }
 
-/** One end of a session: what takes its frames, and what is done when this end learns that it is over. */
+/** One end of a simulated session, with its frame handler and close handler. */
 export type End = {
   isOpen: boolean
   heardAt: number
@@ -12,12 +12,11 @@ export type End = {
   readonly closed: () => Promise<void>
 }
 
-/** Whose end. */
 export type Side = 'agent' | 'coordinator'
 
 /**
- * A session between a host and the coordinator. What is sent comes in order but for bad weather, and waits
- * while the way is cut.
+ * A simulated session between a host and the coordinator. Frames arrive in order unless network faults
+ * reorder them, and are delayed during a partition.
  */
 export type Link = { readonly machine: string; readonly ends: Record<Side, End> }
 
@@ -25,7 +24,7 @@ const SILENT = 30_000
 const BEAT = 10_000
 const AGAIN = 400
 
-/** An end that has just heard the other. */
+/** Creates an open endpoint whose idle timer starts now. */
 export const newEnd = (world: SimWorld, does: Pick<End, 'take' | 'closed'>): End => ({
   isOpen: true,
   heardAt: world.timeline.now(),
@@ -36,7 +35,9 @@ export const newEnd = (world: SimWorld, does: Pick<End, 'take' | 'closed'>): End
 const isWayOpen = (world: SimWorld, { machine }: Link, to: Side): boolean =>
   to === 'agent' ? isOpen(world, COORDINATOR, machine) : isOpen(world, machine, COORDINATOR)
 
-/** Has something happen at the other end once the way is open, unless that end is over by then. */
+/**
+ * Runs a callback at the receiving endpoint once the path is open, unless that endpoint has closed by then.
+ */
 const bring = (
   world: SimWorld,
   about: { readonly link: Link; readonly to: Side; readonly what: (end: End) => Promise<void> },
@@ -55,7 +56,6 @@ const happens = (world: SimWorld, ofHundred: number): boolean => world.random() 
 
 const TWICE: ReadonlySet<string> = new Set(['order', 'report', 'observe'])
 
-/** Sends a frame to one side. */
 export const send = (
   world: SimWorld,
   link: Link,
@@ -78,7 +78,7 @@ const over = async (end: End): Promise<void> => {
   await end.closed()
 }
 
-/** One side is gone; where its kernel still runs, the other is told. */
+/** Closes one side of a link. The peer is only notified if the closing side's kernel is still running. */
 export const hangUp = (
   world: SimWorld,
   link: Link,
@@ -93,7 +93,7 @@ export const hangUp = (
     )
 }
 
-/** Each side says every ten seconds that it is there, and gives up when it has heard nothing for thirty. */
+/** Sends a heartbeat every 10 s, and closes the endpoint after 30 s without traffic. */
 export const beat = (world: SimWorld, link: Link, side: Side): void => {
   world.timeline.after(BEAT, async () => {
     const end = link.ends[side]

@@ -1,4 +1,4 @@
-// Tells one story again and prints what happened: node test/kit/sim/main.ts STORY SEED [dice|gone|calm]
+// Replays one story and prints its trace: node test/kit/sim/main.ts STORY SEED [dice|gone|calm]
 import { rmSync } from 'node:fs'
 import process from 'node:process'
 import { BY_DICE, type Disturbance, ONE_GONE, tellStory } from './run.ts'

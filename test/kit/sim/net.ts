@@ -15,7 +15,10 @@ const REQUEST_MS = 20
 
 type Handler<T> = (context: Context, ticket: Ticket) => Promise<T>
 
-/** An HTTP request. The coordinator's real code serves it as an event of the timeline, if it can be reached. */
+/**
+ * Simulates an HTTP request. If the coordinator is reachable, its real code handles the request as a timeline
+ * event.
+ */
 const request = async <T>(
   { world, machine, caller }: SimHost,
   { authorization }: UploadTarget,
@@ -38,7 +41,7 @@ const request = async <T>(
   throw outcome.error ?? new DroverError('copy.unreached', "the coordinator doesn't answer")
 }
 
-/** Uploads of snapshots from a simulated host to the coordinator. */
+/** Implements snapshot uploads from a simulated host to the coordinator. */
 export const uploadsOf = (host: SimHost): Pick<NetWriter, 'uploaded' | 'upload'> => ({
   uploaded: (target) => request(host, target, (context, { snapshot }) => standingOf(context, snapshot)),
   upload: async (upload) => {

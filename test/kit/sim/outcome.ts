@@ -10,7 +10,7 @@ import type { Machine, SimStore, SimWorld } from './world.ts'
 
 const isServer = ({ name }: Machine): boolean => name.startsWith('s')
 
-/** The hosts that the last spec of a story means. */
+/** The machines that the story's last spec includes. */
 const stayersOf = ({ machines }: SimWorld, { leave = [] }: Story): readonly Machine[] =>
   machines.filter(({ name }) => !leave.includes(name))
 
@@ -34,20 +34,20 @@ const inEtcd = (world: SimWorld, store: SimStore, stayers: readonly Machine[]): 
   ]
 }
 
-/** True while a Node is Ready, and its kubelet was heard a moment ago. */
+/** True if a Node is Ready and its kubelet sent a heartbeat recently. */
 export const isNodeReady = ({ timeline }: SimWorld, store: SimStore, { name }: Machine): boolean => {
   const node = store.nodes.get(name)
   return node?.ready === true && timeline.now() - node.seenAt <= 40_000
 }
 
-/** True where k3s runs with what somebody wanted in the end. */
+/** True if k3s runs with the version and certificates that the story ends with. */
 const isCurrent = (store: SimStore, { last }: Story, { name, disk }: Machine): boolean => {
   const version = last === 'upgrade' ? LATER_VERSION : VERSION
   const started = JSON.parse(textOf(disk, DROVER.started) ?? '{}') as { readonly certificates?: number }
   return store.nodes.get(name)?.version === version && (last !== 'rotate' || started.certificates === 1)
 }
 
-/** What is not as the last spec of the story wants it, in truth. */
+/** Lists how the actual cluster differs from the story's last spec. */
 export const differences = ({ world }: Site, story: Story): readonly string[] => {
   const machines = stayersOf(world, story)
   const store = machines.find(isServer)?.k3s?.store ?? null

@@ -12,29 +12,29 @@ import type { LastWish } from './stories.ts'
 import { isTakenOver, takeOver } from './take-over.ts'
 
 /**
- * Somebody who approves each spec of a story in turn, then may put the cluster back to a snapshot or replace
- * a dead server, and has a run go on whenever it asks. `asked`: what it asked, in its words.
+ * A simulated operator who approves each of a story's specs in turn, performs its final operation, and
+ * retries a run whenever it needs attention. `asked` collects the messages of those runs.
  */
 export type Person = {
   readonly asked: string[]
   approved: number
   askedAt: number | null
-  /** How far somebody is with what the story wants after its specs. */
+  /** The progress of the story's final operation. */
   last: 'not yet' | 'begun' | 'approved'
-  /** Does nothing any more. */
+  /** True once the operator has stopped acting. */
   isHome: boolean
 }
 
-/** So often somebody looks after the site, in ms. */
+/** How often the simulated operator checks the site. */
 export const LOOKS = 5_000
-/** So long somebody takes to read what a run asks. */
+/** How long the operator takes to react to a run that needs attention. */
 const READS = 30_000
 
-/** Where the newest run stands; null before the first. */
+/** Returns the state of the latest run, or null before the first. */
 export const runOf = (coordinator: SimCoordinator | null): RunState | null =>
   coordinator?.context.world.runs.get('home')?.state ?? null
 
-/** What somebody wants in the end, and how one sees that an approval of it is stored. */
+/** For each final operation: how to start it, and how to check that its approval was stored. */
 const LAST = {
   restore: { does: goBack, isDecided: isBack },
   replace: { does: replaceDead, isDecided: isReplaced },
@@ -43,7 +43,10 @@ const LAST = {
   adopt: { does: takeOver, isDecided: isTakenOver },
 } as const satisfies Record<LastWish, object>
 
-/** A plan says so where it leaves out a host that has yet to tell what it is; somebody waits for that one. */
+/**
+ * False if the plan skips a live host that hasn't reported its inventory yet. The operator waits for that
+ * host.
+ */
 const leavesNobodyOut = ({ world: { machines } }: Site, { findings }: Forecast): boolean =>
   !findings.some(
     ({ said, on }) =>
@@ -60,7 +63,7 @@ const approveNext = async (site: Site, person: Person, coordinator: SimCoordinat
   site.world.note(`spec ${String(person.approved)} is approved`)
 }
 
-/** True once all that somebody wants of a story is approved. */
+/** True once the operator has approved all of the story's specs and its final operation. */
 export const wantsNothing = ({ story }: Pick<Site, 'story'>, person: Person): boolean =>
   person.approved === story.specs.length && (story.last === undefined || person.last === 'approved')
 
@@ -81,7 +84,7 @@ const answer = async (site: Site, person: Person, coordinator: SimCoordinator): 
   }
 }
 
-/** What an approval decided has been lost with the coordinator. */
+/** Rewinds the operator's progress if an approval was lost in a coordinator crash. */
 const remember = (site: Site, person: Person, coordinator: SimCoordinator): void => {
   const cluster = coordinator.context.world.clusters.get('home')
   const { world } = coordinator.context
@@ -105,7 +108,7 @@ const look = async (site: Site, person: Person): Promise<void> => {
   else await answer(site, person, coordinator)
 }
 
-/** Has somebody look after the site from now on. */
+/** Starts a simulated operator who polls the site from now on. */
 export const sendPerson = (site: Site): Person => {
   const person: Person = { asked: [], approved: 0, askedAt: null, last: 'not yet', isHome: false }
   const again = async (): Promise<void> => {

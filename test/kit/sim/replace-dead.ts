@@ -10,21 +10,21 @@ import type { Person } from './person.ts'
 import type { Site } from './site.ts'
 import { between } from './world.ts'
 
-/** Who dies in such a story, and who takes the place. */
+/** The server that dies in this story, and its replacement. */
 const [DEAD, OTHER] = ['s2', 's4']
 
 const hostIn = ({ hosts }: World, named: string): HostRow | undefined =>
   [...hosts.values()].find(({ name }) => name === named)
 
-/** True where it is stored who takes the place of the dead server. */
+/** True if the dead server's replacement is stored in the cluster's config. */
 export const isReplaced = (world: World, { settled }: ClusterRow): boolean => {
   const other = hostIn(world, OTHER)
   return other !== undefined && settled.roles[other.id] !== undefined
 }
 
 /**
- * The second server loses its power, and once nobody hears of it any more somebody has the free host take its
- * place. Some time later the dead one comes back all the same.
+ * Powers off the second server and, once it counts as unreachable, replaces it with the spare host. The dead
+ * server still comes back later.
  */
 export const replaceDead = async (site: Site, person: Person, coordinator: SimCoordinator): Promise<void> => {
   const { context } = coordinator

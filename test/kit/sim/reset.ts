@@ -6,7 +6,7 @@ import { memberName, putMember } from './k3s.ts'
 import type { Work } from './timeline.ts'
 import { between, type Machine, type SimNode, type SimStore, type SimUnit, type SimWorld } from './world.ts'
 
-/** A run of `k3s server --cluster-reset` in a unit of its own. */
+/** A `k3s server --cluster-reset` process in a transient unit. */
 type Reset = {
   readonly world: SimWorld
   readonly machine: Machine
@@ -18,21 +18,21 @@ type Reset = {
 
 type Saved = { readonly objects: readonly string[]; readonly nodes: readonly SimNode[] }
 
-/** What a member gives as a copy of itself. */
+/** Serializes a datastore as the content of a simulated etcd snapshot. */
 export const savedText = ({ objects, nodes }: SimStore): string =>
   JSON.stringify({ objects, nodes: [...nodes.values()] } satisfies Saved)
 
 const labour = ({ world, work }: Reset, least: number, most: number): Promise<void> =>
   world.timeline.pause(work, between(world, least, most) * world.weather.slow)
 
-/** The member is there a while before the data are whole. */
+/** The member exists for a while before its data is complete. */
 const reset = async (run: Reset): Promise<void> => {
   const { world, machine, unit, from, by } = run
   await labour(run, 600, 1_500)
   if (machine.k3s !== null) throw new Fatal('failed to lock the data: k3s runs')
   const text = textOf(machine.disk, from)
   if (text === null) throw new Fatal(noSnapshot(from))
-  machine.disk.delete(NAME) // a reset gives the member another name
+  machine.disk.delete(NAME) // A reset gives the member a new name.
   const store = newStore(world, 'etcd')
   const member = newMember(world, {
     machine,
@@ -53,7 +53,10 @@ const reset = async (run: Reset): Promise<void> => {
   Object.assign(unit, { sub: 'exited' })
 }
 
-/** Begins a transient unit, as systemd-run does it; known until it is stopped, or the power goes. */
+/**
+ * Starts a cluster reset in a transient unit, like systemd-run. The unit exists until it is stopped or the
+ * host loses power.
+ */
 export const beginReset = (
   world: SimWorld,
   machine: Machine,
@@ -81,7 +84,7 @@ export const beginReset = (
     .finally(() => world.timeline.end(work))
 }
 
-/** Stops a transient unit, whatever it was doing; systemd forgets it. */
+/** Kills a transient unit and removes it from systemd. */
 export const endReset = (world: SimWorld, { transient }: Machine, name: string): void => {
   const held = transient.get(name)
   if (held !== undefined) world.timeline.end(held.work)

@@ -11,8 +11,8 @@ import type { Story } from './stories.ts'
 import { between, COORDINATOR, type Deed } from './world.ts'
 
 /**
- * What came of a story: what must not be, what the run asked, what happened, how long it took in simulated
- * seconds, and whether every trap was sprung.
+ * The result of a simulated story: invariant violations, the messages of runs that needed attention, the
+ * trace, the simulated duration in seconds, and whether every injected crash fired.
  */
 export type Told = {
   readonly faults: readonly string[]
@@ -22,10 +22,10 @@ export type Told = {
   readonly isSprung: boolean
 }
 
-/** What is done to a site, and how long, in simulated ms, it goes on at most. */
+/** A set of faults to inject into a site, and their maximum duration in simulated ms. */
 export type Disturbance = { readonly ms: number; readonly begin: (site: Site) => void }
 
-/** Which story, by which dice; nothing disturbs it where `disturb` is left out. */
+/** The story and random seed to run. No faults are injected if `disturb` is omitted. */
 export type Asked = {
   readonly template: string
   readonly story: Story
@@ -35,13 +35,13 @@ export type Asked = {
 
 const LIMIT = 3 * 3_600_000
 const QUIET = 45_000
-/** Whatever a run can still do begins within this time. */
+/** If a run can still make progress, it starts a step within this time. */
 const STILL = 240_000
-/** By then every host has told what it is. */
+/** Every host has reported its inventory by this time. */
 const BEGINS = 4_000
 const NOTHING: Disturbance = { ms: 0, begin: () => undefined }
 
-/** The faults that a seed rolls. */
+/** Injects random faults that are derived from the seed. */
 export const BY_DICE: Disturbance = {
   ms: WINDOW,
   begin: ({ world, agents, coordinator, trapCommit, story: { jumps } }) => {
@@ -51,7 +51,7 @@ export const BY_DICE: Disturbance = {
   },
 }
 
-/** The faults that a seed rolls, and among them one host that never comes back. */
+/** Injects random faults, and also loses one host permanently. */
 export const ONE_GONE: Disturbance = {
   ms: WINDOW,
   begin: (site) => {
@@ -62,7 +62,7 @@ export const ONE_GONE: Disturbance = {
   },
 }
 
-/** A host whose agent, or whose power, goes at one call of its journal's hook. */
+/** Kills a host's agent, or cuts its power, at a given journal hook call. */
 export const atAppend = (name: string, trap: Trap): Disturbance => ({
   ms: 0,
   begin: ({ agents }) => {
@@ -70,10 +70,10 @@ export const atAppend = (name: string, trap: Trap): Disturbance => ({
   },
 })
 
-/** A coordinator that is killed at one call of its commit hook. */
+/** Kills the coordinator at a given commit hook call. */
 export const atCommit = (left: number): Disturbance => ({ ms: 0, begin: (site) => site.trapCommit(left) })
 
-/** A host whose power goes a moment after something was done on it, for 20 s or for good. */
+/** Cuts a host's power `ms` after an event on it, for 20 s or permanently. */
 export const afterDeed = (what: Deed['what'], ms: number, isForGood = false): Disturbance => ({
   ms: 0,
   begin: (site) => {
@@ -91,7 +91,7 @@ export const afterDeed = (what: Deed['what'], ms: number, isForGood = false): Di
   },
 })
 
-/** Hosts that hear each other but not the coordinator, for a while. */
+/** Partitions hosts from the coordinator for `ms`. They can still reach each other. */
 export const cutOff = (names: readonly string[], ms: number): Disturbance => ({
   ms,
   begin: ({ world: { cuts, timeline } }) => {
@@ -104,8 +104,8 @@ export const cutOff = (names: readonly string[], ms: number): Disturbance => ({
 })
 
 /**
- * Nothing comes after the end; a host that loses its power in something that nobody waits for, as the copy of
- * a snapshot, has time to come back.
+ * Keeps simulating after the run, to check that nothing else happens. A host that loses power during
+ * background work, such as a backup upload, gets time to come back.
  */
 const rest = async (isFound: () => boolean, site: Site): Promise<void> => {
   const { timeline, machines } = site.world
@@ -114,13 +114,13 @@ const rest = async (isFound: () => boolean, site: Site): Promise<void> => {
   await timeline.runUntil(isFound, QUIET)
   if (machines.some(({ boots, isOn, isGone }, index) => (!isOn && !isGone) || boots !== before[index]))
     await timeline.runUntil(isFound, 3 * QUIET)
-  // A coordinator that has died meanwhile is started again, and knows after a while who is silent.
+  // A coordinator that died meanwhile needs time to restart and detect unreachable hosts.
   if (site.coordinator() !== coordinator) await timeline.runUntil(isFound, 3 * QUIET)
 }
 
 /**
- * Tells, asked after each event, whether all is over that a run can do without a host that never comes back:
- * everything else has been there for a while, and no step has begun.
+ * Returns a predicate for whether the run has done all it can without a permanently lost host: everything
+ * else has been up for a while, and no step has started.
  */
 const stuck = ({ world: { timeline, machines, cuts }, judge, coordinator }: Site): (() => boolean) => {
   let wholeAt = timeline.now()
@@ -135,14 +135,17 @@ const stuck = ({ world: { timeline, machines, cuts }, judge, coordinator }: Site
   }
 }
 
-/** True where the run is done, also on those that were away meanwhile: without whoever never comes back. */
+/**
+ * True if the run is done on all hosts, including those that were offline for a time, except permanently lost
+ * ones.
+ */
 const isWhole = ({ coordinator, world: { machines } }: Site): boolean => {
   const state = runOf(coordinator())
   const left = state?.kind === 'done' ? (state.left ?? []) : []
   return state?.kind === 'done' && left.every((id) => machines.some((one) => one.id === id && one.isGone))
 }
 
-/** Judges the cluster as the story leaves it. One with a host that never comes back is then deleted. */
+/** Checks the cluster's final state. A cluster with a permanently lost host is then deleted. */
 const faultsAtEnd = async (site: Site, person: Person): Promise<readonly string[]> => {
   const isComplete = site.world.machines.every(({ isGone }) => !isGone)
   const faults = isComplete ? differences(site, site.story) : harm(site)
@@ -155,7 +158,7 @@ const faultsAtEnd = async (site: Site, person: Person): Promise<readonly string[
   ]
 }
 
-/** Lives through a story and judges it. */
+/** Runs a story in the simulator and checks its invariants. */
 export const tellStory = async ({ template, story, seed, disturb = NOTHING }: Asked): Promise<Told> => {
   const site = await createSite({ template, story, seed })
   const {

@@ -10,7 +10,6 @@ beforeAll(async () => {
 })
 afterAll(() => rmSync(held.template, { recursive: true, force: true }))
 
-/** How the seeds are shared out. */
 const SHARES = [
   ['three', 200],
   ['three-back', 100],

@@ -14,7 +14,7 @@ import {
 import { makeTemplate } from './site.ts'
 import { STORIES } from './stories.ts'
 
-vi.setConfig({ testTimeout: 300_000 }) // a story takes about a second, on a machine that is loaded many
+vi.setConfig({ testTimeout: 300_000 }) // A story takes about a second, but much longer on a busy machine.
 
 const held = { template: '' }
 beforeAll(async () => {
@@ -28,7 +28,7 @@ const told = async (name: string, seed: number, disturb?: Disturbance): Promise<
   return tellStory({ template: held.template, story, seed, ...(disturb === undefined ? {} : { disturb }) })
 }
 
-/** What a failure shows: the command that tells the very same story again. */
+/** Returns the command that replays a story, which is shown when a test fails. */
 const again = (name: string, seed: number): string =>
   `told again by: node test/kit/sim/main.ts ${name} ${String(seed)}`
 
@@ -51,11 +51,11 @@ describe('whatever happens, it comes to the same cluster', () => {
     ['three-back', 2] as [string, number],
     ['one-replaced', 16] as [string, number],
     ['upgrade', 3] as [string, number],
-    // Its coordinator starts while a server's answer is on its way.
+    // With this seed, the coordinator starts while a server's response is in transit.
     ['upgrade', 324] as [string, number],
     ['rotate', 1] as [string, number],
     ['adopt', 2] as [string, number],
-    // Its worker is cut off before it has told what it is.
+    // With this seed, the worker is partitioned before it has reported its inventory.
     ['one', 20] as [string, number],
   ]
   it.each(seeds)('%s, seed %i', async (name, seed) => {
@@ -97,9 +97,9 @@ describe('killed in the middle', () => {
 describe('a host that never comes back', () => {
   it.each([
     ['one', 1],
-    // The start of another agent times out just as its Node comes, and then its token changes.
+    // With this seed, another agent's start times out just as its Node appears, and then its token changes.
     ['three', 19],
-    // An agent is gone before it is adopted.
+    // With this seed, an agent is lost before it is adopted.
     ['adopt', 30],
   ] as const)('harms nobody else, and the cluster can be given up: %s, seed %i', async (name, seed) => {
     const { faults } = await told(name, seed, ONE_GONE)
@@ -120,7 +120,7 @@ describe('a host that never comes back', () => {
     expect(faults).toEqual([])
     const [, removed, votes] = /s2 is removed([^]*)etcd: (s3 votes)/.exec(trace.join('\n')) ?? []
     expect([removed?.includes('s3 is added as a learner'), votes]).toEqual([true, 's3 votes'])
-    // by Drover, within minutes: k3s itself would take five
+    // Drover removes the learner within three minutes. k3s itself would take five.
     expect(Number(/([\d.]+) +etcd: s2 is removed/.exec(trace.join('\n'))?.[1])).toBeLessThan(180)
     expect(asked).toEqual([expect.stringContaining('fell silent')])
   })

@@ -18,20 +18,20 @@ import { reload } from './systemd.ts'
 import { createTimeline } from './timeline.ts'
 import { between, type Machine, type SimWorld } from './world.ts'
 
-/** Hosts with their agents, and a coordinator that is started again whenever it dies. */
+/** A simulated site: hosts with their agents, and a coordinator that restarts whenever it dies. */
 export type Site = {
   readonly world: SimWorld
   readonly story: Story
   readonly judge: Judge
   readonly agents: readonly SimAgent[]
-  /** What happened, a line each, with the seconds since the beginning. */
+  /** The event log, with the seconds since the start on each line. */
   readonly trace: readonly string[]
-  /** The coordinator; null while it is down. */
+  /** Returns the coordinator, or null while it is down. */
   readonly coordinator: () => SimCoordinator | null
   readonly trapCommit: (left: number) => void
-  /** True while a trap waits for somebody to die in it. */
+  /** True while an injected crash hasn't fired yet. */
   readonly hasTrap: () => boolean
-  /** Takes away the traps that haven't been sprung. */
+  /** Cancels the injected crashes that haven't fired. */
   readonly disarm: () => void
   readonly remove: () => Promise<void>
 }
@@ -39,10 +39,10 @@ export type Site = {
 const BEGIN = 1_780_000_000_000
 const HALF = 500
 
-/** Nothing here is about a slow disk. */
+/** Use tmpfs if possible, because the simulation doesn't test disk speed. */
 const folder = (): string => (existsSync('/dev/shm') ? '/dev/shm' : tmpdir())
 
-/** A coordinator's folder with keys, on which nothing has run yet. */
+/** Creates a coordinator data directory with keys, to be copied for each simulation. */
 export const makeTemplate = async (): Promise<string> => {
   const root = mkdtempSync(join(folder(), 'drover-sim-'))
   await makeHome(homeAt(root), {
@@ -92,7 +92,7 @@ const namesOf = ({ servers, agents }: Story): readonly (readonly [name: string, 
 
 type Held = { coordinator: SimCoordinator | null; trap: number; isRemoved: boolean; readonly trace: string[] }
 
-/** Builds a site: every host enrolled and connected, nothing on any of them. */
+/** Creates a simulated site whose hosts are all enrolled and connected, with no k3s installed. */
 export const createSite = async (made: Made): Promise<Site> => {
   const { template, story, seed } = made
   const root = mkdtempSync(join(folder(), 'drover-sim-'))
@@ -178,7 +178,7 @@ type Starting = {
   readonly root: string
 }
 
-/** A coordinator dies at a commit where the trap is set, and is started again after a while. */
+/** Starts the coordinator, kills it at the trapped commit if there is one, and restarts it after a delay. */
 const startAgain = async (of: Starting): Promise<void> => {
   const { world, held, judge, root } = of
   const soon = (): void => {

@@ -1,22 +1,22 @@
 import { createHash } from 'node:crypto'
 
-/** What k3s is on a simulated host, and what it can become. */
+/** The k3s version that simulated hosts start with, and the one that they upgrade to. */
 export const [VERSION, LATER_VERSION] = ['v1.36.2+k3s1', 'v1.36.4+k3s1']
 const binaryOf = (version: string): string => `k3s ${version}\n`
-/** The files from which hosts install k3s, by name. */
+/** The content of the fake k3s binaries that hosts install from, keyed by file name. */
 export const BINARIES: Readonly<Record<string, string>> = {
   k3s: binaryOf(VERSION),
   'k3s-later': binaryOf(LATER_VERSION),
 }
 const hashOf = (version: string): string => createHash('sha256').update(binaryOf(version)).digest('hex')
 
-/** What somebody wants of a cluster that runs. */
+/** The operation that the operator performs on the running cluster at the end of a story. */
 export type LastWish = 'restore' | 'replace' | 'upgrade' | 'rotate' | 'adopt'
 
 /**
- * A story: hosts, and the specs that a person approves one after the other, each once the run of the one
- * before is done; `leave`: the servers that the last one no longer means; `last`: what somebody wants in the
- * end, which is when what happens begins to happen; `jumps`: the coordinator's clock is set now and then.
+ * A simulation scenario: its hosts, and the specs that the operator approves in turn, each after the previous
+ * run is done. `leave` lists the servers that the last spec drops. `last` is the final operation, which
+ * delays faults until it is approved, and `jumps` enables jumps of the coordinator's clock.
  */
 export type Story = {
   readonly name: string
@@ -31,7 +31,7 @@ export type Story = {
 const names = (first: number, last: number): string =>
   Array.from({ length: last - first + 1 }, (_, index) => `s${String(first + index)}`).join(', ')
 
-/** A spec of the servers up to one, from the first one on or a later one, on a datastore, and all agents. */
+/** Builds a spec with the servers `first` to `last`, the given datastore, and all workers as agents. */
 const specOf = (last: number, datastore: 'etcd' | 'sqlite', first = 1): string => `cluster: home
 k3s: { version: ${VERSION}, origin: file, sha256: { amd64: ${hashOf(VERSION)} } }
 datastore: ${datastore}
@@ -41,12 +41,13 @@ network: { node: 10.0.0.0/24 }
 snapshots: false
 `
 
-/** The same spec with the later k3s, whose agents go over one at a time in a window. */
+/**
+ * Returns the spec with the later k3s version, upgrading agents one at a time within a maintenance window.
+ */
 export const upgraded = (spec: string, window: string): string =>
   `${spec.replaceAll(VERSION, LATER_VERSION).replaceAll(hashOf(VERSION), hashOf(LATER_VERSION))}upgrade: { batch: 1, window: '${window}' }
 `
 
-/** Every story by its name. */
 export const STORIES: Readonly<Record<string, Story>> = Object.fromEntries(
   (
     [

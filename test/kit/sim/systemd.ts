@@ -12,7 +12,7 @@ const RESTART = 5_000
 const fileOf = ({ disk }: Machine, name: string): string | null =>
   textOf(disk, `/etc/systemd/system/${name}.service`)
 
-/** A unit that was never started. */
+/** Creates a unit that has never been started. */
 export const newUnit = (): SimUnit => ({
   read: null,
   active: 'inactive',
@@ -38,7 +38,7 @@ const showTransient = ({ transient }: Machine, name: string): UnitState => {
     : { ...NO_UNIT, load: 'loaded', active: unit.active, sub: unit.sub, invocation: unit.invocation }
 }
 
-/** What `systemctl show` tells of a unit; only those of k3s, and transient ones, are more than not there. */
+/** Simulates `systemctl show`. Only the k3s units and transient units exist. */
 export const showUnit = (machine: Machine, name: string): UnitState => {
   if (!isK3s(name)) return showTransient(machine, name)
   const unit = unitIn(machine, name)
@@ -56,7 +56,7 @@ export const showUnit = (machine: Machine, name: string): UnitState => {
   }
 }
 
-/** Reads all unit files anew. */
+/** Simulates `systemctl daemon-reload`. */
 export const reload = (machine: Machine): void => {
   for (const name of UNITS) unitIn(machine, name).read = fileOf(machine, name)
 }
@@ -81,13 +81,13 @@ const begin = (world: SimWorld, machine: Machine, { name, by }: Started): void =
   })
 }
 
-/** The process is gone; nothing of it goes on. */
+/** Terminates the k3s process and all its pending work. */
 const endK3s = (world: SimWorld, machine: Machine): void => {
   if (machine.k3s !== null) world.timeline.end(machine.k3s.work)
   machine.k3s = null
 }
 
-/** systemd starts what ended by itself again, five seconds later. */
+/** systemd restarts k3s five seconds after it exits. */
 const again = (world: SimWorld, machine: Machine, name: K3sUnit): void => {
   const unit = unitIn(machine, name)
   if (machine.disk.has(`/run/systemd/system/${name}.service.d/90-drover-once.conf`))
@@ -100,7 +100,7 @@ const again = (world: SimWorld, machine: Machine, name: K3sUnit): void => {
   })
 }
 
-/** Somebody kills k3s with SIGKILL. */
+/** Kills k3s with SIGKILL. */
 export const killK3s = (world: SimWorld, machine: Machine): void => {
   const name = UNITS.find((one) => !isOff(unitIn(machine, one)))
   if (machine.k3s === null || name === undefined) return
@@ -142,7 +142,7 @@ const VERBS: { readonly [V in Asked['verb']]: Does } = {
   'reset-failed': NOTHING,
 }
 
-/** What systemctl does; a unit without a file cannot be started or enabled. */
+/** Simulates a systemctl verb. A unit without a unit file can't be started or enabled. */
 export const unitDo = (world: SimWorld, machine: Machine, { verb, name, by }: Asked): void => {
   if (!isK3s(name)) return endReset(world, machine, name)
   const unit = unitIn(machine, name)
@@ -155,7 +155,7 @@ export const unitDo = (world: SimWorld, machine: Machine, { verb, name, by }: As
   if (starts && isOff(unit)) begin(world, machine, { name, by })
 }
 
-/** The power goes: what was in memory is lost. */
+/** Powers a machine off, which loses everything in memory. */
 export const cutPower = (world: SimWorld, machine: Machine): void => {
   machine.isOn = false
   endK3s(world, machine)
@@ -165,7 +165,7 @@ export const cutPower = (world: SimWorld, machine: Machine): void => {
   dropTree(machine.disk, '/run')
 }
 
-/** The host is there again: what is enabled starts by itself. */
+/** Boots a machine and starts its enabled units. */
 export const boot = (world: SimWorld, machine: Machine): void => {
   machine.isOn = true
   machine.boots += 1

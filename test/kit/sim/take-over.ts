@@ -9,7 +9,7 @@ import { isApproved } from './is-approved.ts'
 import type { Person } from './person.ts'
 import type { Site } from './site.ts'
 
-/** Gives the cluster back, so that a k3s runs that isn't Drover's, and then takes that over. */
+/** Releases the cluster so that its k3s is unmanaged, and adopts it again on a later call. */
 export const takeOver = async (site: Site, person: Person, coordinator: SimCoordinator): Promise<void> => {
   const { context } = coordinator
   const cluster = context.world.clusters.get('home')
@@ -30,5 +30,5 @@ export const takeOver = async (site: Site, person: Person, coordinator: SimCoord
   site.world.note('the cluster is taken over')
 }
 
-/** True where it is stored that the cluster is Drover's again. */
+/** True if the adoption is stored in the cluster's config. */
 export const isTakenOver = (_world: World, { settled }: ClusterRow): boolean => settled.adopts !== undefined

@@ -3,10 +3,10 @@ import type { HelloFacts } from '@drover/protocol/wire'
 import { type Resident, type SimAgent, tell } from './agent-state.ts'
 import { hostOf, readApi } from './host.ts'
 
-/** Reading takes real time here: nobody is told more often than so many ms apart. */
+/** Reading facts costs real time in the simulation, so reports are at least this many ms apart. */
 const PACE = { observed: 1_500, rest: 15_000, silent: 30_000 } as const
 
-/** Reads the facts after a while, instead of when it was planned to. */
+/** Schedules the next facts report, replacing the pending one. */
 export const factsSoon = (
   agent: SimAgent,
   resident: Resident,
@@ -44,7 +44,7 @@ const tellFacts = async (agent: SimAgent, resident: Resident, isOwed: boolean): 
   })
 }
 
-/** The nodes go ahead of the facts that name their reading. */
+/** The node list is sent before the facts message that refers to it. */
 const tellNodes = async (
   agent: SimAgent,
   resident: Resident,
@@ -62,7 +62,7 @@ const tellNodes = async (
   return { ready: cluster.ready, nodes: told.reading }
 }
 
-/** What the host says of itself as it connects. */
+/** Builds the facts that a host sends in its HELLO. */
 export const helloOf = async ({ world, machine, keys }: SimAgent): Promise<HelloFacts> => {
   const host = hostOf({ world, machine, caller: { work: world.timeline.begin(false), by: null } })
   const boots = String(machine.boots).padStart(12, '0')

@@ -1,4 +1,4 @@
-// Many stories one after the other, for the long matrices.
+// The number of seeds that one slow test runs.
 import type { Disturbance } from './run.ts'
 import { tellStory } from './run.ts'
 import { STORIES } from './stories.ts'
@@ -14,7 +14,10 @@ export const tellNamed = async ({ template, name, disturb }: Told, seed: number)
   return tellStory({ template, story, seed, disturb })
 }
 
-/** What is wrong with the stories that SHARD seeds tell, and how to tell each again. */
+/**
+ * Runs a story with `SEEDS_PER_SHARD` consecutive seeds. Returns each failure with the command that replays
+ * it.
+ */
 export const tellShard = async (told: Told, first: number, how: string): Promise<readonly string[]> => {
   const wrong: string[] = []
   for (let seed = first; seed < first + SHARD; seed += 1) {

@@ -1,9 +1,9 @@
-/** Takes a planned event off the timeline. */
+/** Cancels a scheduled event. */
 export type Cancel = () => void
 
 /**
- * Something that runs beside the rest and can be killed; whatever it awaits then never comes. What is
- * `watched` does one thing at a time, which is waited for.
+ * A concurrent task that can be killed, after which its awaits never resolve. A `watched` task does one thing
+ * at a time, and the timeline waits for it to pause.
  */
 export type Work = { dead: boolean; counted: boolean; readonly watched: boolean }
 
@@ -15,22 +15,22 @@ type Planned = {
 }
 
 /**
- * Virtual time in ms. Events run one after the other, each with all that follows from it at once; time passes
- * only between them. So the same seed gives the same story, however long a real machine takes over it.
+ * A virtual clock in ms. Each event runs with all its consequences before the next, and time only passes
+ * between events. This makes a seed reproducible regardless of the real machine's speed.
  */
 export type Timeline = {
   readonly now: () => number
   readonly after: (ms: number, run: Planned['run']) => Cancel
-  /** Lets a work go on after so many ms, or at once where the signal ends before. */
+  /** Suspends a task for `ms`, or until the signal aborts. */
   readonly pause: (work: Work, ms: number, signal?: AbortSignal) => Promise<void>
   /**
-   * A work that is busy from now on; one that does several things at once is not watched, and awaits nothing
-   * but the timeline.
+   * Starts a task that counts as busy. A task that does several things concurrently must be unwatched, and
+   * may only await the timeline.
    */
   readonly begin: (watched?: boolean) => Work
-  /** The work has ended, or is killed. */
+  /** Marks a task as finished or killed. */
   readonly end: (work: Work) => void
-  /** Runs events until something is so, at most for so many ms; gives whether it is. */
+  /** Runs events until the condition holds or `ms` have passed, and returns whether it holds. */
   readonly runUntil: (isSo: () => boolean, ms: number) => Promise<boolean>
 }
 
@@ -44,7 +44,7 @@ const insert = ({ planned }: State, event: Planned): void => {
 
 const HANGS_AFTER = 600_000
 
-/** What follows from an event is over once nothing is left to do but to wait for the time. */
+/** Waits until every watched task is paused on the timeline. */
 const settle = async (state: State): Promise<void> => {
   const began = performance.now()
   do {
@@ -78,7 +78,6 @@ const pauseOf =
     })
   }
 
-/** A timeline that begins at a time. */
 export const createTimeline = (begin: number): Timeline => {
   const state: State = { now: begin, order: 0, busy: 0, planned: [] }
   const after: Timeline['after'] = (ms, run) => {

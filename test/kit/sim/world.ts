@@ -5,8 +5,8 @@ import type { Disk } from './disk.ts'
 import type { Timeline, Work } from './timeline.ts'
 
 /**
- * A member of a simulated etcd; `linkedAt`: since when it and the leader hear each other, null while they do
- * not.
+ * A member of a simulated etcd. `linkedAt` is when it last connected to the leader, or null while it is
+ * disconnected.
  */
 export type SimMember = Omit<EtcdMember, 'name' | 'learner'> & {
   readonly machine: string
@@ -17,28 +17,28 @@ export type SimMember = Omit<EtcdMember, 'name' | 'learner'> & {
   linkedAt: number | null
 }
 
-/** A Node object: when its kubelet was heard last. */
+/** A simulated Node object. `seenAt` is the time of its kubelet's last heartbeat. */
 export type SimNode = {
   readonly name: string
   readonly ip: string
   version: string
   ready: boolean
   cordoned: boolean
-  /** Drover's label is on it. */
+  /** Whether the Node has Drover's drained label. */
   marked: boolean
   seenAt: number
 }
 
 /**
- * A datastore: that of one SQLite server, or an etcd with its members. `saved`: k3s has put its own
- * certificates into it.
+ * A simulated datastore: one server's SQLite, or an etcd cluster. `saved` is true once k3s has stored its
+ * certificates in it.
  */
 export type SimStore = {
   readonly id: string
   readonly kind: 'sqlite' | 'etcd'
   readonly nodes: Map<string, SimNode>
   readonly gone: Set<string>
-  /** Keys of the objects in it; those of a SQLite that k3s moves come over before it is saved. */
+  /** The keys of the stored objects. A migration from SQLite copies them before `saved` is set. */
   objects: readonly string[]
   members: SimMember[]
   saved: boolean
@@ -47,7 +47,10 @@ export type SimStore = {
   tickerAt: number
 }
 
-/** A k3s that runs; `etcd`: its own member once that has started, `api`: its port 6443 answers. */
+/**
+ * A running k3s process. `etcd` is its member once that has started, and `api` is true while port 6443
+ * responds.
+ */
 export type SimK3s = {
   readonly work: Work
   etcd: { readonly store: SimStore; readonly member: string } | null
@@ -55,7 +58,7 @@ export type SimK3s = {
   api: boolean
 }
 
-/** A unit as systemd keeps it; `read`: the text of its file when it was last read. */
+/** A unit in the simulated systemd. `read` is the content of its unit file when systemd last loaded it. */
 export type SimUnit = {
   read: string | null
   active: 'inactive' | 'activating' | 'active' | 'failed'
@@ -66,12 +69,11 @@ export type SimUnit = {
   readonly log: string[]
 }
 
-/** Names of units that are more than a file. */
+/** The units whose processes are simulated. */
 export type K3sUnit = 'k3s' | 'k3s-agent'
 
 /**
- * One simulated host. What a power cut takes: `k3s`, the units' states, those that `systemd-run` made, and
- * what lies in memory.
+ * One simulated host. A power cut loses `k3s`, the unit states, the transient units and the files in /run.
  */
 export type Machine = {
   readonly id: HostId
@@ -81,15 +83,15 @@ export type Machine = {
   readonly units: Map<K3sUnit, SimUnit>
   readonly transient: Map<string, { readonly unit: SimUnit; readonly work: Work }>
   isOn: boolean
-  /** It never comes back. */
+  /** True if the host is permanently lost. */
   isGone: boolean
   boots: number
   k3s: SimK3s | null
 }
 
 /**
- * What etcd, k3s and systemd did, one entry each, for the judge; `by` is the order whose step did it, null:
- * nobody of ours.
+ * An action of etcd, k3s or systemd, recorded for the invariant checker. `by` is the ID of the order that
+ * caused it, or null if Drover didn't.
  */
 export type Deed = {
   readonly at: number
@@ -110,18 +112,21 @@ export type Deed = {
 }
 
 /**
- * How badly frames travel: the longest delay in ms, and how many of a hundred come twice, or late and out of
- * turn; `slow`: so many times as long k3s takes.
+ * Network and host conditions: the maximum frame delay in ms, the percentage of frames that are duplicated
+ * (`twice`) or reordered (`late`), and the factor by which k3s is slowed down.
  */
 export type Weather = { delay: number; twice: number; late: number; slow: number }
 
 /**
- * By how many ms the clock of the coordinator's machine is ahead of the time, and by how many the coordinator
- * that runs: it goes by its own from its start on.
+ * The coordinator's clock skew in ms. `ahead` is that of its machine, and `served` that of the running
+ * process, which is fixed at startup.
  */
 export type SimClock = { ahead: number; served: number }
 
-/** Everything that is simulated, and its time. `cuts`: directions in which nothing gets through, `from>to`. */
+/**
+ * The complete state of a simulation, including its clock. `cuts` holds the blocked network directions as
+ * `from>to`.
+ */
 export type SimWorld = {
   readonly timeline: Timeline
   readonly random: () => number
@@ -132,27 +137,26 @@ export type SimWorld = {
   readonly clock: SimClock
   readonly deed: (deed: Omit<Deed, 'at'>) => void
   readonly note: (text: string) => void
-  /** Runs something in the coordinator; null where it is down or dies meanwhile. */
+  /** Runs work inside the coordinator. Returns null if it is down or dies meanwhile. */
   readonly atCoordinator: <T>(work: (context: Context) => Promise<T>) => Promise<T | null>
 }
 
-/** The name that the coordinator has on the net. */
+/** The coordinator's name in the simulated network. */
 export const COORDINATOR = 'coordinator'
 
-/** True where what one sends gets to the other. */
+/** True unless traffic in this direction is blocked. */
 export const isOpen = ({ cuts }: SimWorld, from: string, to: string): boolean => !cuts.has(`${from}>${to}`)
 
-/** True where two machines that run hear each other, as TCP has to. */
+/** True if both machines are on and traffic flows both ways, as TCP requires. */
 export const hear = (world: SimWorld, a: Machine, b: Machine): boolean =>
   a.isOn && b.isOn && (a === b || (isOpen(world, a.name, b.name) && isOpen(world, b.name, a.name)))
 
-/** A machine by name. */
 export const machineOf = ({ machines }: SimWorld, name: string): Machine => {
   const found = machines.find((machine) => machine.name === name)
   if (found === undefined) throw new Error(`no machine ${name}`)
   return found
 }
 
-/** A number between two. */
+/** Returns a seeded random integer from `min` to `max`, inclusive. */
 export const between = ({ random }: Pick<SimWorld, 'random'>, least: number, most: number): number =>
   Math.round(least + random() * (most - least))

@@ -15,17 +15,17 @@ import {
 } from '../../../packages/coordinator/src/hub/index.ts'
 import { makeRegistry, type TestRegistry } from './decide.ts'
 
-/** Messages that the test coordinator takes: a heartbeat, a free note, and logs. */
+/** The message schemas that the wire test coordinator accepts: a heartbeat, a free-form note, and logs. */
 export const TEST_MESSAGES = {
   heartbeat: z.strictObject({ n: z.int() }),
   note: z.unknown(),
   logs: z.strictObject({ lines: z.array(z.string()) }),
 } as const
 
-/** One message that a handler got. */
+/** A message that a handler received. */
 export type Received = { nodeId: string; t: string; body: unknown; id: string }
 
-/** A hub behind a real HTTPS server on loopback, with everything it told its owner. */
+/** A session hub behind a real HTTPS server on loopback, which records all its messages and events. */
 export type TestCoordinator = {
   url: string
   port: number
@@ -40,12 +40,12 @@ export type TestCoordinator = {
   turnedAway: TurnedAway[]
   duplicates: Duplicate[]
   acked: string[]
-  /** What a handler waits for before its message counts as stored. */
+  /** Handlers await this before their message counts as stored. */
   gate: { wait: () => Promise<void> }
   stop: () => Promise<void>
 }
 
-/** What to start with instead of fresh keys and the usual limits. */
+/** Overrides for the generated keys and default limits. */
 export type TestCoordinatorOptions = {
   key?: SigningKey
   certificate?: Certificate
@@ -56,7 +56,7 @@ export type TestCoordinatorOptions = {
   maxHeadersCount?: number
 }
 
-/** Starts one; resolves when it listens. */
+/** Starts a wire test coordinator, and resolves once it is listening. */
 export const startCoordinator = async (options: TestCoordinatorOptions = {}): Promise<TestCoordinator> => {
   const key = options.key ?? signingKey(generateSigningPair().secret)
   const certificate = options.certificate ?? (await makeCertificate({ names: ['127.0.0.1', 'localhost'] }))

@@ -7,7 +7,7 @@ import {
   type Token,
 } from '@drover/protocol/node'
 
-/** Tokens and nodes in memory, enough to let hosts in; the real ones are rows. */
+/** An in-memory registry of join tokens and enrolled hosts, which replaces the database in wire tests. */
 export type TestRegistry = {
   decide: Decide
   token: (uses?: number) => Token
@@ -17,7 +17,6 @@ export type TestRegistry = {
   asked: { tokenKey: number; enrol: number; resume: number }
 }
 
-/** An empty registry. */
 export const makeRegistry = (): TestRegistry => {
   const tokens = new Map<string, { token: Token; uses: number }>()
   const enrolled = new Map<string, Decision>()

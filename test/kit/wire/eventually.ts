@@ -1,6 +1,6 @@
 /**
- * Resolves with the first value that is neither undefined, null nor false; gives up after 20 s with what was
- * awaited.
+ * Polls until `read` returns something other than undefined, null or false. Throws after 20 s, naming the
+ * awaited condition.
  */
 export const eventually = async <T>(what: string, read: () => T | undefined | null | false): Promise<T> => {
   const end = performance.now() + 20_000

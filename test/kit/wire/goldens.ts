@@ -24,7 +24,7 @@ import { plainFacts } from './identity.ts'
 
 const fill = (byte: number): Uint8Array => new Uint8Array(32).fill(byte)
 
-/** Fixed keys, nonces and times: everything that the goldens are made from. */
+/** The fixed keys, nonces and times that the golden files are generated from. */
 export const GOLDEN = {
   coordinator: signingKey(fill(0x11)),
   node: signingKey(fill(0x22)),
@@ -38,7 +38,7 @@ export const GOLDEN = {
   at: 1_700_000_000_000,
 }
 
-/** Each golden message of version 1 by name, as hex; text forms as they are. */
+/** Generates the golden messages of protocol version 1, keyed by name. Binary messages are in hex. */
 export const makeGoldens = (): Record<string, Record<string, string>> => {
   const { coordinator, node, token, at } = GOLDEN
   const nodePub = toText(node.publicKey)

@@ -2,10 +2,12 @@ import type { HelloFacts } from '@drover/protocol/wire'
 import type { Greeting } from '@drover/protocol/node'
 import type { TestHost } from './identity.ts'
 
-/** Where a host greets from, when by its own clock (ms), and what it says of itself where that changed. */
+/** Overrides for the host's source address, wall clock (ms) and HELLO facts. */
 type Said = { readonly from?: string; readonly wallTime?: number; readonly facts?: HelloFacts }
 
-/** What a host says when it dials in, before a coordinator has decided about it. */
+/**
+ * Builds the greeting of a connecting host, as the coordinator sees it before deciding whether to admit it.
+ */
 export const greetingOf = (
   { node, sealPub, facts: own }: TestHost,
   { from = '10.0.0.11', wallTime = 0, facts = own }: Said = {},

@@ -10,7 +10,7 @@ import {
 } from '@drover/protocol/node'
 import type { HelloFacts } from '@drover/protocol/wire'
 
-/** A host's keys and what it says of itself. */
+/** A test host's keys and HELLO facts. */
 export type TestHost = {
   node: SigningKey
   sealPub: Uint8Array
@@ -19,7 +19,7 @@ export type TestHost = {
   facts: HelloFacts
 }
 
-/** A host with fresh keys. */
+/** Creates a test host with new keys. */
 export const makeHost = (facts: Partial<HelloFacts> = {}): TestHost => {
   const node = signingKey(generateSigningPair().secret)
   const seal = generateSealPair()
@@ -32,14 +32,14 @@ export const makeHost = (facts: Partial<HelloFacts> = {}): TestHost => {
   }
 }
 
-/** The public half of a signing key; throws where it is not a good one. */
+/** Returns the public key of a signing key. Throws if the key is weak. */
 export const publicHalf = (key: SigningKey): VerifyKey => {
   const found = verifyKey(key.publicKey)
   if (found === null) throw new Error('weak key in a test')
   return found
 }
 
-/** Facts of a host of which nothing is known. */
+/** The HELLO facts of a new host with no history or machine identifiers. */
 export const plainFacts: HelloFacts = {
   agentVersion: '0.1.0',
   bundleSha256: null,

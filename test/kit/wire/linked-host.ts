@@ -10,24 +10,26 @@ import {
 import type { FollowedCoordinator } from '../../../packages/agent/src/resident/followed-coordinator.ts'
 import { makeHost, type TestHost } from './identity.ts'
 
-/** What a test host keeps where a real one has files. */
+/** The in-memory replacement for a real host's enrolment files. */
 export type TestStore = { token: Token | null; accepted: Accepted | null; writes: number; isFull?: boolean }
 
-/** Messages that a test host takes. */
+/** The message schemas that a test host accepts. */
 export const HOST_MESSAGES = { ping: z.strictObject({ n: z.int() }) } as const
 
-/** A host connected by the real link, with everything that it saw. */
+/**
+ * A test host that is connected through the real agent link, with the states and messages that it recorded.
+ */
 export type LinkedHost = {
   host: TestHost
   link: Link
   store: TestStore
   states: LinkState[]
   messages: { t: string; body: unknown; id: string }[]
-  /** What the host waits for before a message counts as taken over. */
+  /** The host awaits this before it acknowledges a message. */
   gate: { wait: () => Promise<void> }
 }
 
-/** Where and how to connect; a store may be shared by a host that comes back. */
+/** Where and how a test host connects. Reuse `store` to simulate a host that reconnects. */
 export type LinkedHostOptions = {
   urls: readonly string[]
   pin: string
@@ -36,11 +38,10 @@ export type LinkedHostOptions = {
   host?: TestHost
   store?: TestStore
   times?: Partial<LinkTimes>
-  /** Follows a coordinator that changes its certificate's key. */
+  /** Lets the host follow the coordinator's key rotations. */
   followed?: FollowedCoordinator
 }
 
-/** Starts a link. */
 export const linkHost = (options: LinkedHostOptions): LinkedHost => {
   const host = options.host ?? makeHost()
   const store = options.store ?? { token: options.token ?? null, accepted: null, writes: 0 }

@@ -20,7 +20,7 @@ const pathsIn = (
   ...(rest.enum ?? []).map((value) => `${at}=${String(value)}`),
 ]
 
-/** Each field and enum value of a step's params, as `ruleset.outside` and `role=server`. */
+/** Lists each field and enum value of a step's parameters, such as `ruleset.outside` and `role=server`. */
 export const parameterPaths = (params: z.ZodType): string[] => {
   const schema = z.toJSONSchema(params, { io: 'input', unrepresentable: 'any' }) as Schema
   return [...new Set(pathsIn(schema, ''))].map((path) => path.slice(1))

@@ -13,7 +13,7 @@ import type { TestCoordinator } from './coordinator.ts'
 import { makeHost, publicHalf, type TestHost } from './identity.ts'
 import { openRaw, rawFrame, type RawSocket } from './raw-socket.ts'
 
-/** A session made by hand: HELLO has been accepted, no frame has been sent yet. */
+/** A manually driven session whose HELLO was accepted and that hasn't sent a frame yet. */
 export type RawSession = {
   raw: RawSocket
   host: TestHost
@@ -25,14 +25,14 @@ export type RawSession = {
   send: (bytes: Uint8Array) => void
 }
 
-/** A data frame's content with a fresh id. */
+/** Builds the content of a `note` data frame with a new ID. */
 export const note = (body: unknown = 1): FrameContent => ({
   kind: 'data',
   header: { t: 'note', id: randomUUID() },
   body: jsonBytes(body),
 })
 
-/** A connection on which CHALLENGE has come, with the HELLO that would answer it. */
+/** Connects and receives CHALLENGE. Returns the matching HELLO without sending it. */
 export const greetRaw = async (coordinator: TestCoordinator, host: TestHost = makeHost()) => {
   const raw = await openRaw(coordinator.port)
   const challenge = await raw.next()
@@ -51,7 +51,7 @@ export const greetRaw = async (coordinator: TestCoordinator, host: TestHost = ma
   return { raw, host, challenge, handshake, hello: step.bytes }
 }
 
-/** Goes through the handshake by hand. */
+/** Completes the handshake over a raw socket. */
 export const openRawSession = async (coordinator: TestCoordinator, host?: TestHost): Promise<RawSession> => {
   const greeted = await greetRaw(coordinator, host)
   const { raw, challenge, handshake, hello } = greeted
@@ -69,7 +69,7 @@ export const openRawSession = async (coordinator: TestCoordinator, host?: TestHo
   return { raw, host: greeted.host, channel, sessionId, challenge, hello, send }
 }
 
-/** The enrolment record that this coordinator would have given the host. */
+/** Builds the enrolment record that this coordinator would have issued to the host. */
 const recordOf = (coordinator: TestCoordinator, host: TestHost): Entry => ({
   mode: 'resume',
   enrolment: signEnrolment(

@@ -1,10 +1,10 @@
 import { randomBytes } from 'node:crypto'
 import { connect as connectTls, type TLSSocket } from 'node:tls'
 
-/** A WebSocket frame by hand, so that any of its rules can be broken. */
+/** Options for a hand-built WebSocket frame, which can violate any rule of the protocol. */
 export type RawFrame = { opcode?: number; fin?: boolean; rsv?: number; masked?: boolean; claims?: bigint }
 
-/** The bytes of a frame; by default one whole masked binary message. */
+/** Encodes a WebSocket frame. The default is one complete, masked, binary message. */
 export const rawFrame = (payload: Uint8Array, frame: RawFrame = {}): Buffer => {
   const { opcode = 2, fin = true, rsv = 0, masked = true, claims } = frame
   const head = Buffer.from([(fin ? 0x80 : 0) | (rsv << 4) | opcode])
@@ -27,19 +27,19 @@ const lengthBytes = (length: bigint, masked: boolean): Buffer => {
   return long
 }
 
-/** A TLS connection that speaks WebSocket by hand. */
+/** A TLS connection with a minimal WebSocket implementation, for sending invalid frames. */
 export type RawSocket = {
   socket: TLSSocket
   write: (bytes: Uint8Array | string) => void
-  /** Status line's number and header block of the answer to the upgrade. */
+  /** The status code and header block of the upgrade response. */
   answer: Promise<{ status: number; head: string }>
-  /** The next whole binary message from the other side; rejects when the connection ends first. */
+  /** Resolves with the next complete binary message. Rejects if the connection ends first. */
   next: () => Promise<Uint8Array>
-  /** Code of the close frame, or 1006 where the connection just ended. */
+  /** The close code, or 1006 if the connection ended without a close frame. */
   closed: Promise<number>
 }
 
-/** The request that an agent makes; `change` may break it. */
+/** Builds the upgrade request that an agent sends. Use `change` to make it invalid. */
 export const upgradeRequest = (change: (lines: string[]) => string[] = (lines) => lines): string =>
   `${change([
     'GET /agent/v1 HTTP/1.1',
@@ -51,7 +51,7 @@ export const upgradeRequest = (change: (lines: string[]) => string[] = (lines) =
     'Sec-WebSocket-Protocol: drover1',
   ]).join('\r\n')}\r\n\r\n`
 
-/** Connects and sends a request (none where it is empty). */
+/** Connects and sends the request, unless it is empty. */
 export const openRaw = async (port: number, request = upgradeRequest()): Promise<RawSocket> => {
   const socket = connectTls({ host: '127.0.0.1', port, rejectUnauthorized: false })
   await new Promise<void>((resolve, reject) => {
@@ -115,7 +115,7 @@ const readFrames = (socket: TLSSocket): Pick<RawSocket, 'answer' | 'next' | 'clo
   return { answer: answer.promise, next, closed: closed.promise }
 }
 
-/** Servers send whole unmasked frames; anything else would be a fault of theirs. */
+/** Parses the first frame, assuming that the server sends only complete, unmasked frames. */
 const firstFrame = (bytes: Buffer): { opcode: number; payload: Buffer; size: number } | null => {
   if (bytes.length < 2) return null
   const short = (bytes[1] ?? 0) & 0x7f

@@ -4,10 +4,10 @@ import { createServer as createTlsServer, type SecureVersion } from 'node:tls'
 import { WebSocketServer, type WebSocket } from 'ws'
 import type { Certificate } from '../../../packages/coordinator/src/hub/index.ts'
 
-/** A server that is not what it claims to be, on loopback. */
+/** A loopback server that impersonates a coordinator. */
 export type Rogue = { url: string; stop: () => Promise<void> }
 
-/** A TLS server that only listens: `heard` is what was said to it inside TLS. */
+/** Starts a TLS server that never responds. `heard` collects the decrypted bytes that it receives. */
 export const startListener = async (
   certificate: Certificate,
   maxVersion: SecureVersion = 'TLSv1.3',
@@ -24,7 +24,7 @@ export const startListener = async (
   return { ...(await listening(server)), heard }
 }
 
-/** A WebSocket server that treats each connection as it is told. */
+/** Starts a WebSocket server that passes each connection to `onConnection`. */
 export const startImpostor = async (
   certificate: Certificate,
   treat: (socket: WebSocket) => void,

@@ -3,17 +3,19 @@ import { eventually } from './eventually.ts'
 import { publicHalf } from './identity.ts'
 import { linkHost, type LinkedHost, type LinkedHostOptions } from './linked-host.ts'
 
-/** Coordinators and hosts of one test file; `stopAll` after each test ends what it started, newest first. */
+/**
+ * Starts the coordinators and hosts of a test file. Call `stopAll` after each test to stop them, newest
+ * first.
+ */
 export type Running = {
   coordinator: (options?: TestCoordinatorOptions) => Promise<TestCoordinator>
-  /** A host on a coordinator, with a token of its own unless told otherwise. */
+  /** Connects a host to a coordinator, by default with a new join token. */
   host: (coordinator: TestCoordinator, options?: Partial<LinkedHostOptions>) => LinkedHost
-  /** The same, and waits until its session is open on both sides. */
+  /** Connects a host and waits until its session is open on both sides. */
   openHost: (coordinator: TestCoordinator, options?: Partial<LinkedHostOptions>) => Promise<LinkedHost>
   stopAll: () => Promise<void>
 }
 
-/** Nothing is running yet. */
 export const createRunning = (): Running => {
   const stops: (() => Promise<void>)[] = []
   const host: Running['host'] = (coordinator, options = {}) => {

@@ -125,7 +125,7 @@ const deleted: Fact = {
   name: 'a Node that is deleted while its agent runs stays away until the agent is started again',
   check: async ({ agent, server }) => {
     const before = await readyNode(server, agent.name)
-    // a kubelet looks after its Node every ten seconds
+    // The kubelet updates its Node every ten seconds.
     const staysAway = (): Promise<boolean> =>
       never('the Node comes back', () => findNode(server, agent.name), 12_000).then(
         () => true,
@@ -136,7 +136,7 @@ const deleted: Fact = {
       expect(said).toMatch(new RegExp(`^node "${agent.name}" deleted`))
       return staysAway()
     }
-    // one that was restarted just now may have yet to register
+    // A kubelet that has just restarted may still be about to register, so try twice.
     expect((await remove()) || (await remove())).toBe(true)
     await agent.must('systemctl restart k3s-agent')
     expect((await readyNode(server, agent.name)).metadata.uid).not.toBe(before.metadata.uid)
@@ -169,7 +169,7 @@ const prepare = async (site: Site): Promise<void> => {
   await site.agent.must('systemctl daemon-reload && systemctl start k3s-agent', { timeoutMs: 120_000 })
 }
 
-/** An agent's join, its files and its restarts. */
+/** Checks how a k3s agent joins, which files it writes, and how it restarts. */
 export const agent: Chapter = {
   title: 'an agent',
   prepare,

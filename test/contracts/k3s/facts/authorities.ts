@@ -23,7 +23,7 @@ const presentCa = async (server: Host, name: string): Promise<Ca> => ({
   keys: await server.must(`cat ${SERVER}/tls/${name}.key`),
 })
 
-/** Lays new authorities down for k3s; `old` says whom the new ones are signed by. */
+/** Writes new CAs for k3s to rotate to. `old` returns the CA that signs each new one. */
 const stage = async (server: Host, old: (name: string) => Promise<Ca>): Promise<string> => {
   await server.must(`rm -rf ${NEXT}; mkdir -p ${NEXT}/tls/etcd`)
   let served = ''
@@ -99,7 +99,7 @@ const prepare = async (site: Site): Promise<void> => {
   await restart(site.agent, 'k3s-agent')
 }
 
-/** What k3s does with another certificate authority. */
+/** Checks how k3s handles CA rotation. */
 export const authorities: Chapter = {
   title: 'another authority',
   prepare,

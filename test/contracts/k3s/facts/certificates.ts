@@ -14,7 +14,10 @@ const read = async (host: Host, file: string): Promise<Seen> => {
   return { serial: serialNumber, issuer }
 }
 
-/** Stops k3s, has its certificates set aside and starts it again; gives one certificate before and after. */
+/**
+ * Stops k3s, runs `k3s certificate rotate` and starts k3s again. Returns one certificate from before and
+ * after.
+ */
 const rotate = async (
   host: Host,
   { unit, file, flags = '' }: { readonly unit: string; readonly file: string; readonly flags?: string },
@@ -47,5 +50,5 @@ const ofAgent: Fact = {
   },
 }
 
-/** How certificates are replaced before they end. */
+/** Checks how k3s certificates are rotated before they expire. */
 export const certificates: Chapter = { title: 'new certificates', facts: [ofServer, ofAgent] }

@@ -44,5 +44,5 @@ const shown: Fact = {
   },
 }
 
-/** What becomes of the files below /etc/rancher/k3s. */
+/** Checks how k3s merges the config files in /etc/rancher/k3s. */
 export const config: Chapter = { title: 'configuration files', facts: [last, appended, unknown, shown] }

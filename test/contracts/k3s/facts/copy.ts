@@ -10,7 +10,7 @@ import type { Chapter, Fact } from '../site.ts'
 const DB = '/var/lib/rancher/k3s/server/db'
 const COUNT = "SELECT count(*) FROM kine WHERE deleted = 0 AND name >= '/registry/' AND name < '/registry0'"
 
-/** A copy of a stopped server's data, as one file, and how many objects are in it. */
+/** Copies a stopped server's SQLite database into one file, and counts the objects in it. */
 const copyOf = async ({ root }: Host): Promise<{ readonly bytes: Uint8Array; readonly objects: number }> => {
   const folder = await mkdtemp(join(tmpdir(), 'k3s-copy-'))
   try {
@@ -58,5 +58,5 @@ const writtenLast: Fact = {
   },
 }
 
-/** What snapshots and restores rely on. */
+/** Checks the k3s behaviour that SQLite snapshots and restores rely on. */
 export const copy: Chapter = { title: 'a copy of the data', facts: [startsOnCopy, writtenLast] }

@@ -74,5 +74,5 @@ const forced: Fact = {
   },
 }
 
-/** What a drain says of pods that budgets hold, and what force does. */
+/** Checks how `kubectl drain` reports pods blocked by a PodDisruptionBudget, and what forcing it does. */
 export const drains: Chapter = { title: 'a drain', prepare, facts: [held, forced] }

@@ -171,7 +171,7 @@ const agreed: EtcdFact = {
   },
 }
 
-/** The pieces of a copy, put together. */
+/** Concatenates the base64 chunks of a snapshot stream. */
 const pieced = (lines: string): Buffer =>
   Buffer.concat(
     lines
@@ -217,7 +217,7 @@ const noSuchMember: EtcdFact = {
 const REFUSED =
   /level=fatal msg="Error: preparing server: failed to bootstrap cluster data: failed to reconcile with local datastore: (no bootstrap data found in datastore - check server token value and verify datastore integrity|failed to create temporary datastore client: failed to read consistent index)"/
 
-/** A first start that dies when its etcd has data and no bootstrap data yet. */
+/** Kills a first start after etcd has written data but before k3s has saved its bootstrap data. */
 async function cutShort({ subject, agent }: EtcdSite): Promise<void> {
   await cleanSlate(agent)
   await configureMember(agent, 'cluster-init: true')
@@ -313,7 +313,7 @@ const migrated: EtcdFact = {
   },
 }
 
-/** What Drover relies on of the first server of a cluster on etcd. */
+/** Checks the behaviour that Drover relies on in the first server of an etcd cluster. */
 export const etcd: EtcdChapter = {
   title: 'the first server on etcd',
   prepare: async ({ first }) => {

@@ -9,14 +9,11 @@ import { until } from '../until.ts'
 const active = async (host: Host): Promise<boolean> =>
   (await host.exec(['systemctl', 'is-active', 'k3s'])).stdout === 'active\n'
 
-/** What the newest start of the unit has said. */
+/** Returns the journal of the unit's most recent start. */
 const lastStart = async (host: Host): Promise<string> =>
   (await journalOf(host, 'k3s')).split('Starting k3s.service').at(-1) ?? ''
 
-/**
- * A first start that dies after the datastore and the authorities are made and before the bootstrap data is
- * saved.
- */
+/** Kills a first start after the datastore and CAs are created but before the bootstrap data is saved. */
 async function cutShort({ subject, spare }: Site): Promise<void> {
   await cleanSlate(spare)
   await writeConfig(spare, 'config.yaml', `${aloneConfig(spare)}token: spare-secret\n`)
@@ -151,7 +148,7 @@ const portUsed: Fact = {
   },
 }
 
-/** Starts that were cut short, and datastores that outlive their server folder. */
+/** Checks interrupted first starts, and datastores that outlive their server directory. */
 export const firstStart: Chapter = {
   title: 'starts that went wrong',
   facts: [waits, setAside, copyIsEnough, otherToken, kernel, portUsed],

@@ -33,7 +33,7 @@ const LINES: readonly Line[] = [
   ['/db/info', {}, 400, /"message": "etcd datastore disabled"/],
   ['/db/info', { from: 'agent' }, 400, /"message": "etcd datastore disabled"/],
   ['/db/info', { ...SERVER, from: 'agent' }, 400, /"message": "etcd datastore disabled"/],
-  // Without a body: a real one answers before it has read any, and then curl may lose what it said.
+  // Send no body: real k3s responds before reading it, and curl may then lose the response.
   ['/db/snapshot', { ...SERVER, method: 'POST' }, 400, /"message": "etcd datastore disabled"/],
   ['/readyz', ADMIN, 200, /^ok$/],
   ['/livez', ADMIN, 200, /^ok$/],
@@ -95,5 +95,5 @@ const patch: Fact = {
   },
 }
 
-/** Routes and codes of port 6443. */
+/** Checks the routes and status codes that k3s serves on port 6443. */
 export const http: Chapter = { title: 'port 6443', facts: [...LINES.map(asFact), names, patch] }

@@ -135,7 +135,7 @@ const again: EtcdFact = {
     const answer = await gateway(first, '/v3/cluster/member/promote', {
       ID: memberOf(await readMembers(first), second)?.ID,
     })
-    // 400, or 412 before 3.5
+    // etcd returns 400, or 412 before version 3.5.
     expect(answer.status).toBeGreaterThanOrEqual(400)
     expect(answer.body).toContain('etcdserver: can only promote a learner member')
   },
@@ -284,7 +284,7 @@ const noQuorum: EtcdFact = {
   },
 }
 
-/** What Drover relies on of further servers on etcd. */
+/** Checks the behaviour that Drover relies on when more servers join an etcd cluster. */
 export const join: EtcdChapter = {
   title: 'further servers on etcd',
   facts: [

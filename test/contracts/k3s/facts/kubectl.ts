@@ -18,7 +18,7 @@ const says = (
   },
 })
 
-/** `kubectl` as it comes with the binary. */
+/** Checks the `kubectl` that is bundled with k3s. */
 export const kubectl: Chapter = {
   title: 'kubectl',
   facts: [

@@ -14,7 +14,7 @@ const map = (name: string): string =>
 const write = (host: Host, name: string, text: string): Promise<void> =>
   host.writeFile(`${FOLDER}/${name}.yaml`, text, 0o600)
 
-/** The cells of each Addon, as Drover reads them. */
+/** Returns the table cells of each k3s Addon, read the way Drover reads them. */
 const addons = async (host: Host): Promise<readonly (readonly string[])[]> => {
   const files = `--cacert ${TLS}/server-ca.crt --cert ${TLS}/client-admin.crt --key ${TLS}/client-admin.key`
   const path = '/apis/k3s.cattle.io/v1/namespaces/kube-system/addons?includeObject=None'
@@ -44,7 +44,7 @@ const maps = async (host: Host): Promise<readonly string[]> =>
     .filter((line) => line.includes('trial'))
     .map((line) => line.replace('configmap/', ''))
 
-/** The folder from which k3s applies what lies there. */
+/** Checks the k3s auto-deploy manifests directory. */
 export const manifests: Chapter = {
   title: 'manifests',
   facts: [

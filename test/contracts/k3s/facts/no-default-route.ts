@@ -3,7 +3,7 @@ import { writeConfig } from '../install.ts'
 import type { Chapter, Site } from '../site.ts'
 import { cleanSlate, tryK3s } from '../trial.ts'
 
-/** Runs on the spare host while it has no default route, and gives it its own back. */
+/** Removes the spare host's default route, calls `run`, and restores the route. */
 const without = async ({ spare }: Site, run: () => Promise<void>): Promise<void> => {
   await cleanSlate(spare)
   const [had = ''] = (await spare.must('ip -4 route show default')).split('\n')
@@ -19,8 +19,8 @@ const explicit = (ip: string): string =>
   `token: x\nnode-ip: ${ip}\nadvertise-address: ${ip}\nflannel-iface: eth0\ndisable: [traefik, servicelb, metrics-server, local-storage, coredns]\ndisable-helm-controller: true\n`
 
 /**
- * What k3s says and does on a host without a default route: why Drover names every address, and makes a route
- * nevertheless.
+ * Checks k3s on a host without a default route. This is why Drover configures every address explicitly and
+ * still adds a route.
  */
 export const noDefaultRoute: Chapter = {
   title: 'no default route',

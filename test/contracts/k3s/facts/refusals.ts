@@ -8,7 +8,7 @@ type Case = {
   readonly words: string
   readonly config: (site: Site) => string
   readonly says: RegExp
-  /** The exit code, or that it goes on running. */
+  /** The expected exit code, or 'goes on' if k3s keeps running. */
   readonly ends: number | 'goes on'
 }
 
@@ -69,7 +69,7 @@ const CASES: readonly Case[] = [
     ends: 1,
   },
   {
-    // it does not join: it makes a cluster of its own
+    // The server doesn't join. It creates its own cluster instead.
     name: 'a server that is told to join and has no token',
     words: 'server',
     config: server,
@@ -152,5 +152,5 @@ const asFact = (one: Case): Fact => ({
   },
 })
 
-/** What k3s says and does when it cannot start or join. */
+/** Checks the log messages and exit codes of k3s when it can't start or join. */
 export const refusals: Chapter = { title: 'refusals', facts: CASES.map(asFact) }

@@ -36,5 +36,5 @@ const rejoined: EtcdFact = {
   },
 }
 
-/** What becomes of a member that is taken out. */
+/** Checks what happens to a server after its etcd member is removed. */
 export const removal: EtcdChapter = { title: 'a member that is removed', facts: [removed, rejoined] }

@@ -113,7 +113,7 @@ const otherToken: EtcdFact = {
   },
 }
 
-/** How a cluster goes back to a snapshot. */
+/** Checks restoring a cluster from a snapshot with `--cluster-reset`. */
 export const clusterReset: EtcdChapter = {
   title: 'a cluster that goes back to a snapshot',
   prepare,

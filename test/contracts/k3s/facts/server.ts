@@ -221,7 +221,7 @@ const prepare = async (site: Site): Promise<void> => {
   await site.server.must('systemctl daemon-reload && systemctl start k3s', { timeoutMs: 120_000 })
 }
 
-/** A server's first start, its files and its Node. */
+/** Checks a server's first start, the files it writes and its Node. */
 export const server: Chapter = {
   title: 'a first server on SQLite',
   prepare,

@@ -55,5 +55,5 @@ const again: Fact = {
   },
 }
 
-/** What a stop leaves, and what a start finds. */
+/** Checks what stopping k3s leaves behind, and how k3s starts again afterwards. */
 export const stop: Chapter = { title: 'stop and start', facts: [survivors, closed, again] }

@@ -14,7 +14,7 @@ const MISMATCH = `token CA hash does not match the Cluster CA certificate hash: 
 const restart = (host: Host, unit: string): Promise<string> =>
   host.must(`systemctl restart ${unit}`, { timeoutMs: 180_000 })
 
-/** How often the agent has said something until now. */
+/** Counts how often a text appears in the k3s agent's journal. */
 const said = async ({ agent }: Site, words: string): Promise<number> =>
   (await agent.journal('k3s-agent')).split(words).length - 1
 
@@ -80,5 +80,5 @@ const prepare = async (site: Site): Promise<void> => {
   await restart(site.agent, 'k3s-agent')
 }
 
-/** What k3s does with tokens that name the authority of their cluster. */
+/** Checks how k3s handles tokens that contain the cluster's CA hash. */
 export const tokens: Chapter = { title: 'tokens with a hash', prepare, facts: [onAgent, atStart, onServer] }

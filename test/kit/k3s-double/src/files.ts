@@ -9,7 +9,7 @@ import {
 } from 'node:fs'
 import { dirname } from 'node:path'
 
-/** Reads a text file, or undefined where there is none. */
+/** Reads a text file, or returns undefined if it doesn't exist. */
 export function readText(file: string): string | undefined {
   try {
     return readFileSync(file, 'utf8')
@@ -20,14 +20,14 @@ export function readText(file: string): string | undefined {
   }
 }
 
-/** Writes a file whole, through a rename, with its mode; makes the folder (0700) where it is missing. */
+/** Writes a file through a rename, creating its directory (0700) if needed. */
 export function writeWhole(file: string, text: string | Uint8Array, mode = 0o600): void {
   mkdirSync(dirname(file), { recursive: true, mode: 0o700 })
   writeFileSync(`${file}.tmp`, text, { mode })
   renameSync(`${file}.tmp`, file)
 }
 
-/** Where a symbolic link points, or undefined where there is none. */
+/** Returns a symlink's target, or undefined if the link doesn't exist. */
 export function readLink(link: string): string | undefined {
   try {
     return readlinkSync(link)
@@ -37,7 +37,7 @@ export function readLink(link: string): string | undefined {
   }
 }
 
-/** Makes (or replaces) a symbolic link. */
+/** Creates or replaces a symlink. */
 export function linkTo(link: string, target: string): void {
   rmSync(link, { force: true })
   symlinkSync(target, link)

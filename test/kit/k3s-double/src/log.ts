@@ -8,7 +8,7 @@ const PLAIN = /^[A-Za-z0-9\-._/@^+]*$/
 
 const quoted = (text: string): string => (PLAIN.test(text) ? text : JSON.stringify(text))
 
-/** One line in logrus' text form: `time="…Z" level=info msg="…"`. */
+/** Formats a line in the logrus text format: `time="…Z" level=info msg="…"`. */
 export function logLine(
   at: Date,
   level: Level,
@@ -23,7 +23,9 @@ export function makeLog(write: (text: string) => void): Log {
   return (level, message, fields = {}) => write(logLine(new Date(), level, { message, fields }))
 }
 
-/** Ends the process with this exit code and no further word: what ends it has said so already. */
+/**
+ * Makes the process exit with this code without further output. The thrower has already logged the reason.
+ */
 export class Ended extends Error {
   override readonly name = 'Ended'
   readonly code: number
@@ -33,7 +35,7 @@ export class Ended extends Error {
   }
 }
 
-/** Ends the process with k3s's last line (`level=fatal`) and exit code 1. */
+/** Makes the process log a `level=fatal` line and exit with code 1, like k3s. */
 export class Fatal extends Error {
   override readonly name = 'Fatal'
 }

@@ -1,8 +1,8 @@
 import { spawnSync } from 'node:child_process'
 
 /**
- * Tells systemd that the unit is up. The helper runs as root, so it may speak for its parent, the unit's main
- * process.
+ * Notifies systemd that the unit is ready. `systemd-notify` runs as root, so it may notify on behalf of its
+ * parent, the unit's main process.
  */
 export function notifyReady(env: Readonly<Record<string, string | undefined>>): void {
   if (env['NOTIFY_SOCKET'] === undefined || env['NOTIFY_SOCKET'] === '') return

@@ -1,13 +1,13 @@
 /**
- * Every file and folder the stand-in knows, below a root that is empty on a host and a folder in a local
- * trial.
+ * All paths that the stand-in uses. They are prefixed with `root`, which is empty on a lab host and a
+ * temporary directory in local tests.
  */
 export type Paths = ReturnType<typeof makePaths>
 
 /** k3s's default data folder. */
 export const DATA_DIR = '/var/lib/rancher/k3s'
 
-/** Lays out the paths for a data folder (`/var/lib/rancher/k3s` unless `data-dir` says otherwise). */
+/** Builds the paths for a data directory (`/var/lib/rancher/k3s` unless `data-dir` is set). */
 export function makePaths(root: string, dataDir: string) {
   const data = dataDir === DATA_DIR ? `${root}${DATA_DIR}` : dataDir
   return {

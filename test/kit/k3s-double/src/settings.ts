@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { LOOKS_EVERY } from '../../etcd-model/learners.ts'
 
-/** Points at which a test may have the process die as by a power cut. */
+/** The points at which a test can make the stand-in crash, as in a power cut. */
 export const DIE_POINTS = [
   'unpacked',
   'datastore-made',
@@ -13,38 +13,43 @@ export const DIE_POINTS = [
   'after-ready',
 ] as const
 
-/** One of the named points. */
 export type DiePoint = (typeof DIE_POINTS)[number]
 
-/** What a test can turn, from `/etc/k3s-double.json`; times in milliseconds. */
+/** Test settings for the stand-in, read from `/etc/k3s-double.json`. Times are in milliseconds. */
 export type Settings = {
   readonly unpackMs: number
   readonly apiMs: number
   readonly kubeletMs: number
-  /** From Ready until the role label is there, and again until the taints of a new Node are gone. */
+  /**
+   * The delay from Ready until a new Node gets its role label, and again until its initial taints are
+   * removed.
+   */
   readonly settleMs: number
   readonly retryMs: number
   readonly configRetryMs: number
   readonly lockWaitMs: number
   readonly heartbeatMs: number
   readonly graceMs: number
-  /** Dies here with SIGKILL, once per host (a mark beside the ledger is left), or each time with `dieAlways`. */
+  /**
+   * The process kills itself with SIGKILL at this point. It does so once per host, tracked by a marker file,
+   * or on every start with `dieAlways`.
+   */
   readonly dieAt: DiePoint | undefined
   readonly dieAlways: boolean
-  /** Between an etcd leader's looks for a learner to promote. */
+  /** How often the etcd leader checks for learners to promote. */
   readonly promoteMs: number
-  /** Between looks for changed manifests; k3s has 15 s. */
+  /** How often manifests are checked for changes. Real k3s uses 15 s. */
   readonly manifestsMs: number
-  /** Between a start's looks at whether its own member votes. */
+  /** How often a starting server checks whether its own etcd member is a voter. */
   readonly etcdTestMs: number
-  /** The etcd that servers run. */
+  /** The path of the etcd binary. */
   readonly etcd: string
   /**
-   * What a start does that finds a datastore without bootstrap data: SQLite's wait, or etcd's refusal for
-   * ever.
+   * How a start handles a datastore without bootstrap data: wait for the lock as on SQLite, or fail
+   * permanently as on etcd.
    */
   readonly firstStart: 'sqlite' | 'etcd'
-  /** Whether processes, mounts and links are made that outlive the unit. */
+  /** Whether to create processes, mounts and links that outlive the unit. */
   readonly sideEffects: boolean
 }
 
@@ -78,10 +83,7 @@ const readJson = (file: string): Record<string, unknown> => {
   }
 }
 
-/**
- * Reads the test's settings; an unknown key or a value of the wrong type throws, so that a test's typo is
- * seen.
- */
+/** Reads the stand-in's settings. Throws on an unknown key or wrong type, so typos in tests are noticed. */
 export function readSettings(file: string): Settings {
   const given = readJson(file)
   for (const [key, value] of Object.entries(given)) {

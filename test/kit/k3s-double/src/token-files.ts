@@ -6,8 +6,8 @@ import { pause, type World } from './world.ts'
 const LIMIT_MS = 240_000
 
 /**
- * Waits until the files that `token-file` and `agent-token-file` name are there, as k3s does: four minutes, a
- * line at each look.
+ * Waits for the files named by `token-file` and `agent-token-file`. Like k3s, it waits up to four minutes and
+ * logs a line on each poll.
  */
 export async function waitForTokenFiles(world: World, options: Options): Promise<void> {
   const end = performance.now() + LIMIT_MS

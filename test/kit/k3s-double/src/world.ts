@@ -6,30 +6,29 @@ import type { Log } from './log.ts'
 import type { Paths } from './paths.ts'
 import type { DiePoint, Settings } from './settings.ts'
 
-/** What every part of a running server or agent is given. */
+/** The context that is shared by all parts of a running stand-in server or agent. */
 export type World = {
   readonly version: string
   readonly node: string
   readonly paths: Paths
   readonly settings: Settings
   readonly log: Log
-  /** Appends to the ledger, durable on return. */
+  /** Appends an event to the ledger and fsyncs it. */
   readonly note: (event: LedgerEvent) => void
-  /** Dies here if the test's settings say so. */
+  /** Kills the process if the test's settings name this crash point. */
   readonly reached: (point: DiePoint) => void
-  /** What is to be ended in order before the process ends. */
+  /** Registers a cleanup that runs before the process exits. */
   readonly onStop: (end: () => Promise<void>) => void
   /** Aborted when SIGTERM was received. */
   readonly stopping: AbortSignal
 }
 
-/** The commit that captures of this release name. */
+/** The commit hash that the real k3s release reports. */
 export const COMMIT = 'af977adfe73957fa0dd678056876b9c18b201eab'
 
 /** `v1.36.2+k3s1 (af977adf)`, as every start and `--version` print it. */
 export const longVersion = (version: string): string => `${version} (${COMMIT.slice(0, 8)})`
 
-/** Builds the world of one process. */
 export function makeWorld(from: Omit<World, 'note' | 'reached'>): World {
   const note = (event: LedgerEvent): void =>
     appendLedger(from.paths.ledger, { at: new Date().toISOString(), node: from.node, ...event })
@@ -44,7 +43,7 @@ export function makeWorld(from: Omit<World, 'note' | 'reached'>): World {
   return { ...from, note, reached }
 }
 
-/** Waits, and ends early when the process is told to stop. */
+/** Sleeps, but returns early when the process is stopping. */
 export async function pause(world: Pick<World, 'stopping'>, milliseconds: number): Promise<void> {
   await wait(milliseconds, undefined, { signal: world.stopping }).catch(() => undefined)
 }

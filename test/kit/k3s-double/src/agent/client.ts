@@ -1,6 +1,6 @@
 import { request } from 'node:https'
 
-/** How to speak to a server: its address, what to trust, what to show. */
+/** How to connect to a server: its URL, the CA to trust, and the client's credentials. */
 export type Access = {
   readonly url: string
   readonly ca?: string
@@ -8,10 +8,8 @@ export type Access = {
   readonly certificate?: { readonly cert: string; readonly key: string }
 }
 
-/** What came back. */
 export type Answered = { readonly status: number; readonly body: string }
 
-/** One request of a client. */
 export type Ask = {
   readonly method?: string
   readonly path: string
@@ -26,7 +24,7 @@ const GO_CODES: Readonly<Record<string, string>> = {
   ETIMEDOUT: 'i/o timeout',
 }
 
-/** A transport failure in the words of Go's HTTP client. */
+/** Formats a transport error as Go's HTTP client would. */
 export function goTransportText(url: string, ask: Ask, error: unknown): string {
   const code = error instanceof Error && 'code' in error && typeof error.code === 'string' ? error.code : ''
   const verb = `${(ask.method ?? 'GET').slice(0, 1)}${(ask.method ?? 'GET').slice(1).toLowerCase()}`
@@ -41,7 +39,7 @@ export function goTransportText(url: string, ask: Ask, error: unknown): string {
   return `${verb} "${url}${ask.path}": ${cause}`
 }
 
-/** Sends one request over a connection of its own. Rejects with an Error whose message is Go's. */
+/** Sends one request on a new connection. Rejects with a Go-style error message. */
 export function send(access: Access, ask: Ask): Promise<Answered> {
   const { promise, resolve, reject } = Promise.withResolvers<Answered>()
   const fail = (error: unknown): void => reject(new Error(goTransportText(access.url, ask, error)))
@@ -80,7 +78,7 @@ export function send(access: Access, ask: Ask): Promise<Answered> {
   return promise
 }
 
-/** The `message` of a `Status`, or the body. */
+/** Returns the `message` of a Kubernetes `Status` response, or else the body. */
 export function messageOf(answer: Answered): string {
   return /"message":\s*"((?:[^"\\]|\\.)*)"/.exec(answer.body)?.[1] ?? answer.body.trim()
 }

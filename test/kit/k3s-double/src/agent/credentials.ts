@@ -5,7 +5,7 @@ import { readText, writeWhole } from '../files.ts'
 import { pause, type World } from '../world.ts'
 import { type Access, type Answered, messageOf, send } from './client.ts'
 
-/** The host's own password for its node name, made once. */
+/** Returns the host's node password, generating it on first use. */
 export function nodePassword(world: World): string {
   const kept = readText(world.paths.nodePassword)
   if (kept !== undefined && kept.trim() !== '') return kept.trim()
@@ -15,7 +15,7 @@ export function nodePassword(world: World): string {
   return made
 }
 
-/** The kubelet's certificate of an earlier start, if it is there. */
+/** Returns the kubelet's certificate from an earlier start, if there is one. */
 export function keptCertificate(world: World): { cert: string; key: string } | undefined {
   const [cert, key] = [
     readText(`${world.paths.agent}/client-kubelet.crt`),
@@ -33,7 +33,7 @@ function keepPair(world: World, name: string, body: string): void {
   writeWhole(`${world.paths.agent}/${name}.key`, body.slice(cut))
 }
 
-/** What a joining node needs to ask for its certificates. */
+/** The inputs that a joining node needs to request its certificates. */
 export type Joining = { readonly world: World; readonly access: Access; readonly ip: string }
 
 async function fetchPair(from: Joining, name: string): Promise<void> {
@@ -65,7 +65,10 @@ async function fetchAll(from: Joining): Promise<Answered> {
   return config
 }
 
-/** Asks for configuration and certificates until a server gives them; each refusal is logged and tried again. */
+/**
+ * Requests the configuration and certificates from the server, logging each failure and retrying until it
+ * succeeds.
+ */
 export async function waitForCredentials(from: Joining, retryMs: number): Promise<Answered | undefined> {
   while (!from.world.stopping.aborted) {
     try {

@@ -6,10 +6,10 @@ import type { World } from '../world.ts'
 /** How long a server may take to accept before the next one is tried. */
 const CONNECT_MS = 2000
 
-/** The agent's local way to the servers. */
+/** The k3s agent's local load balancer for the servers. */
 export type LoadBalancer = { readonly url: string; readonly update: (addresses: readonly string[]) => void }
 
-/** Passes a connection to the first of these servers that takes it. */
+/** Proxies a connection to the first of these servers that accepts it. */
 function pipe(client: Socket, [address, ...others]: readonly string[]): void {
   if (address === undefined || client.destroyed) return void client.destroy()
   const { hostname, port } = new URL(`https://${address}`)
@@ -32,8 +32,8 @@ function pipe(client: Socket, [address, ...others]: readonly string[]): void {
 }
 
 /**
- * Listens on 127.0.0.1:6444 and passes each connection to the first known server that takes it, the one it
- * was told of last; keeps the list on disk.
+ * Listens on 127.0.0.1:6444 and proxies each connection to the first server that accepts it, trying the
+ * configured server last. Persists the server list to disk.
  */
 export async function startLoadBalancer(world: World, serverUrl: string): Promise<LoadBalancer> {
   const first = new URL(serverUrl)

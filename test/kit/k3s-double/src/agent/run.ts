@@ -43,7 +43,7 @@ async function readServers(access: Access): Promise<string[]> {
   return Array.isArray(list) ? list.filter((item) => typeof item === 'string') : []
 }
 
-/** Goes on asking which servers there are: those that joined later are ways to go, too. */
+/** Polls the server list, so the load balancer also uses servers that join later. */
 async function keepServers(world: World, access: Access, balancer: LoadBalancer): Promise<void> {
   while (!world.stopping.aborted) {
     await pause(world, world.settings.heartbeatMs)
@@ -67,13 +67,13 @@ function noteWipe(world: World): void {
     world.note({ event: 'wiped', role: 'agent' })
 }
 
-/** Whether the server's configuration leaves one of its packaged add-ons on, so that pods may come here. */
+/** True if the server's configuration enables a packaged add-on, in which case pods may be scheduled here. */
 const hasAddOns = (config: unknown): boolean =>
   PACKAGED_ADD_ONS.some((name) => part(config, 'Disables')[name] !== true)
 
 /**
- * Runs an agent from its first log line to READY (its Node is registered then); it never exits because a
- * server is away.
+ * Runs an agent until it signals READY, by which time its Node is registered. It never exits because a server
+ * is unreachable.
  */
 export async function runAgent(world: World, options: Options, ready: () => void): Promise<void> {
   noteWipe(world)

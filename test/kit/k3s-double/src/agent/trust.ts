@@ -6,9 +6,9 @@ const UNPINNED =
   "Cluster CA certificate is not trusted by the host CA bundle, but the token does not include a CA hash. Use the full token from the server's node-token file to enable Cluster CA validation."
 
 /**
- * Fetches `/cacerts` unverified and holds it against the token's hash; a short token is only warned about.
- *
- * @throws Error in k3s's words: the server cannot be reached, or the hash differs
+ * Fetches `/cacerts` without TLS verification and checks it against the token's CA hash. A token without a
+ * hash only causes a warning.
+ * @throws Error with the k3s message if the server is unreachable or the hash differs
  */
 export async function fetchTrust(url: string, token: JoinToken, log: Log): Promise<string> {
   if (!url.startsWith('https://')) throw new Error(`only https:// URLs are supported, invalid scheme: ${url}`)

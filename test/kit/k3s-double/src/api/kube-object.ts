@@ -8,29 +8,29 @@ export type KubeObject = Json & { readonly metadata: Json & { readonly name: str
 export const isJson = (value: unknown): value is Json =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
 
-/** A part of an object as an object, empty where it is something else. */
+/** Returns the nested object at a key path, or an empty object if there is none. */
 export const part = (value: unknown, ...keys: readonly string[]): Json => {
   const found = keys.reduce<unknown>((at, key) => (isJson(at) ? at[key] : undefined), value)
   return isJson(found) ? found : {}
 }
 
-/** A string of an object, or what stands in for it. */
+/** Returns the value if it is a string, or else the fallback. */
 export const word = (value: unknown, otherwise = ''): string =>
   typeof value === 'string' ? value : otherwise
 
-/** A part of an object as a list of objects. */
+/** Returns the objects in the array at a key path, or an empty list if there is none. */
 export const partList = (value: unknown, ...keys: readonly string[]): Json[] => {
   const found = keys.reduce<unknown>((at, key) => (isJson(at) ? at[key] : undefined), value)
   return Array.isArray(found) ? found.filter(isJson) : []
 }
 
-/** Parses JSON text that should be an object; anything else is an empty one. */
+/** Parses JSON, and returns an empty object if the value isn't an object. */
 export function parseObjectText(text: string): Json {
   const value: unknown = JSON.parse(text)
   return isJson(value) ? value : {}
 }
 
-/** Parses an object that has a name. */
+/** Parses a Kubernetes object. Returns undefined if the JSON is invalid or has no `metadata.name`. */
 export function parseObject(text: string): KubeObject | undefined {
   try {
     const value: unknown = JSON.parse(text)

@@ -5,7 +5,7 @@ import { type Call, failure, json, type Reply } from './reply.ts'
 import { storeKey, type Target } from './resources.ts'
 import { tableOf } from './tables.ts'
 
-/** What an object becomes; undefined leaves it as it is. */
+/** Computes the new version of an object. Returning undefined leaves it unchanged. */
 export type Change = (old: KubeObject | undefined) => KubeObject | undefined
 
 /** Reads and writes Kubernetes objects in a datastore. */
@@ -13,8 +13,8 @@ export type Objects = {
   readonly read: (target: Target) => Promise<KubeObject | undefined>
   readonly list: (target: Target) => Promise<KubeObject[]>
   /**
-   * Writes what `next` makes of the object that is there, asking again when somebody wrote meanwhile; keeps
-   * uid and creation time, or makes them.
+   * Updates an object with `next`, retrying on concurrent writes. Preserves the UID and creation time, or
+   * sets them on a new object.
    */
   readonly change: (target: Target, next: Change) => Promise<KubeObject | undefined>
   readonly remove: (target: Target) => Promise<boolean>
@@ -31,7 +31,7 @@ function completed(target: Target, object: KubeObject, old: KubeObject | undefin
   return { apiVersion: target.resource.apiVersion, kind: target.resource.kind, ...object, metadata }
 }
 
-/** Objects over a datastore, with `resourceVersion` from its revisions. */
+/** Creates an object store on a datastore, using its revisions as `resourceVersion`. */
 export function makeObjects(store: Datastore): Objects {
   const change: Objects['change'] = async (target, next) => {
     for (;;) {
@@ -121,7 +121,7 @@ async function remove(objects: Objects, target: Target): Promise<Reply> {
   })
 }
 
-/** A field by its path, as `spec.nodeName`. */
+/** Reads a field by a dotted path, such as `spec.nodeName`. */
 const fieldOf = (item: KubeObject, path: string): unknown => {
   const keys = path.split('.')
   return part(item, ...keys.slice(0, -1))[keys.at(-1) ?? '']

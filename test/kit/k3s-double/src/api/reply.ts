@@ -1,4 +1,4 @@
-/** A request as the routes see it: nothing of the socket is left but the peer's address. */
+/** A request as route handlers see it, with the peer's address but no socket. */
 export type Call = {
   readonly method: string
   readonly path: string
@@ -8,13 +8,10 @@ export type Call = {
   readonly remote: string
 }
 
-/** An answer. */
 export type Reply = { readonly status: number; readonly type: string; readonly body: string }
 
-/** Plain text. */
 export const text = (status: number, body: string): Reply => ({ status, type: 'text/plain', body })
 
-/** A JSON document. */
 export const json = (status: number, value: unknown): Reply => ({
   status,
   type: 'application/json',
@@ -32,7 +29,7 @@ const REASONS: Readonly<Record<number, string>> = {
   503: 'ServiceUnavailable',
 }
 
-/** A Kubernetes `Status` of a failure, printed with two spaces as k3s's own routes do. */
+/** Builds a Kubernetes failure `Status`, indented by two spaces like the responses of k3s. */
 export function failure(code: number, message: string, details?: Readonly<Record<string, string>>): Reply {
   const more = details === undefined ? {} : { details }
   const status = {
@@ -48,7 +45,7 @@ export function failure(code: number, message: string, details?: Readonly<Record
   return { status: code, type: 'application/json', body: JSON.stringify(status, null, 2) }
 }
 
-/** The same as the supervisor's routes print it: without `apiVersion`. */
+/** Builds a failure `Status` without `apiVersion`, like the k3s supervisor routes. */
 export function supervisorFailure(code: number, message: string): Reply {
   const status = {
     kind: 'Status',

@@ -20,7 +20,7 @@ const CLUSTER_WIDE: ReadonlySet<string> = new Set([
   'etcdsnapshotfiles',
 ])
 
-/** Every resource that can be read and written; the rest answers 404 as an unknown resource does. */
+/** All resources that the stand-in can read and write. Any other resource returns 404. */
 export const RESOURCES: readonly Resource[] = [
   row('v1', 'nodes', 'Node'),
   row('v1', 'namespaces', 'Namespace'),
@@ -42,7 +42,7 @@ export const RESOURCES: readonly Resource[] = [
   row('k3s.cattle.io/v1', 'etcdsnapshotfiles', 'ETCDSnapshotFile'),
 ]
 
-/** Where in the API a path points. */
+/** The resource, namespace and name that an API path refers to. */
 export type Target = { readonly resource: Resource; readonly namespace?: string; readonly name?: string }
 
 /** Reads `/api/v1/…` and `/apis/<group>/<version>/…`; undefined for anything that is not a stored resource. */

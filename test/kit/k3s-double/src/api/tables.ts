@@ -9,7 +9,7 @@ const readyOf = (pod: KubeObject): string => {
   return `${String(all.filter((one) => one['ready'] === true).length)}/${String(all.length)}`
 }
 
-/** The columns that kubectl prints, of those resources of which somebody reads a table. */
+/** The table columns of the resources that clients request as tables. */
 const COLUMNS: Readonly<Record<string, Columns>> = {
   addons: {
     Name: name,
@@ -19,7 +19,7 @@ const COLUMNS: Readonly<Record<string, Columns>> = {
   pods: { Name: name, Ready: readyOf, Status: (pod) => word(part(pod, 'status')['phase']) },
 }
 
-/** A list as the short table that kubectl asks for; null for a resource of which there is none here. */
+/** Formats a list as a Kubernetes `Table`, or returns null if the resource has no columns defined here. */
 export const tableOf = (resource: string, items: readonly KubeObject[]): object | null => {
   const columns = COLUMNS[resource]
   if (columns === undefined) return null

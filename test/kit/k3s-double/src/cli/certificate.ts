@@ -6,7 +6,7 @@ import { rotateCa } from './rotate-ca.ts'
 
 const OF_NODE = ['client-kubelet', 'serving-kubelet', 'client-kube-proxy', 'client-k3s-controller']
 
-/** Those of a node, by the names that k3s has for them; it takes one with each flag, no list. */
+/** The k3s service names for a node's certificates. Each `--service` flag takes one name, not a list. */
 const SERVICES = ['kubelet', 'kube-proxy', 'k3s-controller']
 
 const refuseUnknown = (options: readonly string[]): void => {
@@ -24,7 +24,6 @@ const keepPair = (base: string, aside: string): void => {
   removePair(base)
 }
 
-/** What a command is given. */
 type Given = {
   readonly given: readonly string[]
   readonly env: Readonly<Record<string, string | undefined>>
@@ -33,8 +32,8 @@ type Given = {
 }
 
 /**
- * Sets what is signed by the authorities aside, so that the next start makes it anew. With `--service` only
- * what a node has, whichever services are named.
+ * Moves the leaf certificates to a backup directory, so the next start regenerates them. With `--service` it
+ * moves all node certificates and nothing else, whichever services are named.
  */
 const setAside = (options: readonly string[], paths: Paths): string => {
   refuseUnknown(options)
@@ -47,7 +46,7 @@ const setAside = (options: readonly string[], paths: Paths): string => {
   return aside
 }
 
-/** `k3s certificate rotate` and `rotate-ca`; the other forms are absent. */
+/** Implements `k3s certificate rotate` and `rotate-ca`. Other subcommands aren't supported. */
 export function runCertificate({ given, env, write, out }: Given): number | Promise<number> {
   const [verb = '', ...options] = given
   const paths = makePaths(env['K3S_DOUBLE_ROOT'] ?? '', DATA_DIR)

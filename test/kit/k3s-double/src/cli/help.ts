@@ -16,7 +16,7 @@ export function printHelp(out: (text: string) => void, version: string): number 
   return 0
 }
 
-/** What k3s prints for a command it does not have. */
+/** Prints the k3s error for an unknown command and returns its exit code. */
 export function unknownCommand(write: (text: string) => void, command: string): number {
   write(`No help topic for '${command}'\n`)
   return 3

@@ -5,7 +5,10 @@ import { readText } from '../files.ts'
 import { Fatal } from '../log.ts'
 import type { Paths } from '../paths.ts'
 
-/** `k3s certificate rotate-ca --path=DIR`: has the server that runs here keep the authorities of a folder. */
+/**
+ * Implements `k3s certificate rotate-ca --path=DIR`, which makes the local server store the CAs from that
+ * directory.
+ */
 export async function rotateCa(
   options: readonly string[],
   { paths, out }: { readonly paths: Paths; readonly out: (text: string) => void },

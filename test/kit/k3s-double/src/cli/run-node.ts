@@ -10,7 +10,7 @@ import { runServer } from '../server/run.ts'
 import { readSettings } from '../settings.ts'
 import { makeWorld, type World } from '../world.ts'
 
-/** What the process was started with. */
+/** The version, arguments, environment and log sink that the process was started with. */
 export type Started = {
   readonly version: string
   readonly command: string
@@ -47,7 +47,7 @@ function prepare(
   }
 }
 
-/** In a list of processes k3s is called `k3s-server` and its arguments are `/usr/local/bin/k3s server`. */
+/** Real k3s appears in process lists as `k3s-server`, with the command line `/usr/local/bin/k3s server`. */
 function nameProcess(role: string): void {
   process.title = `/usr/local/bin/k3s ${role}`
   writeFileSync('/proc/self/comm', `k3s-${role}`)

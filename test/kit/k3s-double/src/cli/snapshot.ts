@@ -8,8 +8,8 @@ import { DATA_DIR, makePaths } from '../paths.ts'
 import type { Started } from './run-node.ts'
 
 /**
- * `k3s etcd-snapshot …`: asks the running server, which has no etcd, so every form fails as on a SQLite
- * server.
+ * Implements `k3s etcd-snapshot …` by calling the running server. Every subcommand fails, as it does on a
+ * SQLite server.
  */
 export async function runSnapshot(started: Started): Promise<number> {
   const log = makeLog(started.write)

@@ -5,7 +5,7 @@ const LETTERS = '0123456789abcdefghijklmnopqrstuvwxyz'
 const letters = (count: number): string =>
   Array.from({ length: count }, () => LETTERS[randomInt(LETTERS.length)] ?? '0').join('')
 
-/** `k3s token generate` prints a bootstrap token; the other forms are absent and say so. */
+/** Implements `k3s token generate`, which prints a bootstrap token. Other subcommands fail as unsupported. */
 export function runToken(from: {
   readonly given: readonly string[]
   readonly out: (text: string) => void

@@ -25,7 +25,7 @@ const dropIns = (file: string): string[] => {
   }
 }
 
-/** What Go says of a file that is a list or a bare word (a list with one item a line). */
+/** Returns Go's YAML error for a config file that is a list or a scalar. Assumes one list item per line. */
 function wrongShape(value: unknown): string {
   const lines = asList(value).map(
     (item, index) =>
@@ -45,10 +45,9 @@ function parsePairs(file: string): [string, unknown][] {
 }
 
 /**
- * `config.yaml` and its drop-ins as one list of `--key=value` arguments: alphabetical, the last value wins,
- * `key+` appends, a list becomes one argument for each item.
- *
- * @throws Fatal with the YAML error's text
+ * Merges `config.yaml` and its drop-ins into `--key=value` arguments. Files are read alphabetically, the last
+ * value wins, `key+` appends, and a list yields one argument per item.
+ * @throws FatalError if the YAML is invalid
  */
 export function configArguments(file: string): string[] {
   const files = [...(readText(file) === undefined ? [] : [file]), ...dropIns(file)]

@@ -4,7 +4,7 @@ export type FlagKind = 'string' | 'bool' | 'int' | 'list' | 'duration'
 /** The flags of a command by name, from the k3s documentation of `k3s server` and `k3s agent`. */
 export type FlagTable = ReadonlyMap<string, FlagKind>
 
-/** One-letter forms. */
+/** Maps one-letter flags to their long names. */
 export const ALIASES: Readonly<Record<string, string>> = {
   c: 'config',
   l: 'log',
@@ -15,7 +15,7 @@ export const ALIASES: Readonly<Record<string, string>> = {
   o: 'write-kubeconfig',
 }
 
-/** Environment variables that stand for a flag where neither file nor command line has it. */
+/** Environment variables that set a flag when neither a config file nor the command line does. */
 export const ENVIRONMENT: Readonly<Record<string, string>> = {
   K3S_TOKEN: 'token',
   K3S_TOKEN_FILE: 'token-file',

@@ -7,7 +7,7 @@ export type Options = {
   readonly one: (name: string) => string | undefined
   readonly all: (name: string) => readonly string[]
   readonly on: (name: string) => boolean
-  /** The merged command line, as the node's `k3s.io/node-args` annotation shows it (secrets starred). */
+  /** The merged command line with secrets masked, as it appears in the `k3s.io/node-args` annotation. */
   readonly shown: readonly string[]
 }
 
@@ -18,7 +18,7 @@ const nameOf = (argument: string): string => {
   return ALIASES[bare] ?? bare
 }
 
-/** Arguments of a config file that the command knows; the others are warned about and left out. */
+/** Returns the config file arguments that the command supports, and warns about the rest. */
 function knownArguments(found: readonly string[], flags: FlagTable, log: Log): Pair[] {
   return found.flatMap((argument) => {
     const name = nameOf(argument)
@@ -51,7 +51,7 @@ function commandPairs(given: readonly string[], flags: FlagTable): Pair[] {
 const secret = (name: string): boolean =>
   /^(?:(?:agent-)?token|etcd-s3-(?:access|secret)-key|datastore-endpoint|vpn-auth)$/.test(name)
 
-/** What the caller has: the command's flags, its arguments, its environment and the config file to read. */
+/** The inputs for a command's options: its flag table, arguments, environment and config file. */
 export type Sources = {
   readonly command: string
   readonly flags: FlagTable
@@ -61,10 +61,9 @@ export type Sources = {
 }
 
 /**
- * Merges: files first, then the command line; a scalar's last value wins, a list on the command line adds to
- * the files' list.
- *
- * @throws Fatal for broken YAML and for an unknown flag on the command line
+ * Merges the config files and then the command line. The last value of a scalar wins, and command-line lists
+ * append to those from files.
+ * @throws FatalError for invalid YAML or an unknown command-line flag
  */
 export function readOptions(from: Sources, log: Log): Options {
   const command = commandPairs(from.given, from.flags)

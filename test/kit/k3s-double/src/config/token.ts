@@ -3,10 +3,13 @@ import { readText } from '../files.ts'
 import { Fatal } from '../log.ts'
 import type { Options } from './options.ts'
 
-/** A join token taken apart; `caHash` is empty in the short form. */
+/** A parsed k3s join token. `caHash` is empty for the short format. */
 export type JoinToken = { readonly caHash: string; readonly user: string; readonly secret: string }
 
-/** Reads `K10<64 hex>::<user>:<secret>` or a bare secret. @throws Fatal with k3s's words for a malformed one */
+/**
+ * Parses `K10<64 hex>::<user>:<secret>` or a bare secret.
+ * @throws FatalError with the k3s message if the token is malformed
+ */
 export function parseToken(text: string): JoinToken {
   if (text === '') throw new Fatal('token must not be empty')
   if (!text.startsWith('K10')) return { caHash: '', user: '', secret: text }
@@ -19,14 +22,14 @@ export function parseToken(text: string): JoinToken {
   return { caHash, user: rest.slice(0, colon), secret: rest.slice(colon + 1) }
 }
 
-/** The secure form. */
+/** Formats a token in the k3s secure format. */
 export const formatToken = (token: JoinToken): string => `K10${token.caHash}::${token.user}:${token.secret}`
 
 const sha256 = (data: string | Uint8Array): string => createHash('sha256').update(data).digest('hex')
 
 /**
- * The hash that a secure token carries: SHA-256 over the PEM bytes of a one-certificate bundle, else over the
- * root that the first certificate ends at.
+ * Computes a secure token's CA hash: the SHA-256 of the PEM for a single certificate, or of the root
+ * certificate for a chain.
  */
 export function caHashOf(pem: string): string {
   const [first, ...others] = pem.split(/(?<=-----END CERTIFICATE-----\n)/).filter((one) => one.trim() !== '')
@@ -38,7 +41,10 @@ export function caHashOf(pem: string): string {
   return root === undefined ? sha256(pem) : sha256(root.raw)
 }
 
-/** The token of `token` or `token-file` (or their `agent-` forms); undefined where neither is given. */
+/**
+ * Reads the token from `token` or `token-file` (or their `agent-` variants). Returns undefined if neither is
+ * set.
+ */
 export function tokenFrom(options: Options, prefix: '' | 'agent-'): string | undefined {
   const file = options.one(`${prefix}token-file`)
   if (file === undefined || file === '') return options.one(`${prefix}token`)

@@ -10,8 +10,8 @@ const KNOWN: Readonly<Record<string, Known>> = {
 }
 
 /**
- * The message of Go's yaml package for a parse error of ours: near enough for the cases that were seen on
- * k3s.
+ * Converts a YAML parse error to the message that Go's yaml package would print. It only covers the cases
+ * seen with real k3s.
  */
 export function goYamlMessage(error: YAMLParseError): string {
   const unclosed = / end with a ([\]}])/.exec(error.message)?.[1]
@@ -20,7 +20,7 @@ export function goYamlMessage(error: YAMLParseError): string {
     unclosed === undefined
       ? (KNOWN[error.code] ?? { text: "could not find expected ':'", by: 'scanner' })
       : { text: `did not find expected ',' or '${unclosed}'`, by: 'parser' }
-  // Go counts lines from nought, leaves nought out, and adds one again only for what its scanner found
+  // Go counts lines from zero, omits line zero, and adds one only for scanner errors.
   const shown = known.by === 'parser' ? line - 1 : line
   return `yaml: ${line > 1 && shown > 0 ? `line ${shown}: ` : ''}${known.text}`
 }

@@ -23,7 +23,10 @@ export function seal(secret: string, text: string): string {
   return `${salt}:${body.toString('base64')}`
 }
 
-/** Undoes `seal`. @throws when the secret is not the one it was sealed under */
+/**
+ * Reverses `encryptBootstrap`.
+ * @throws if the data was encrypted with another secret
+ */
 export function unseal(secret: string, sealed: string): string {
   const [salt = '', body = ''] = sealed.split(':')
   const bytes = Buffer.from(body, 'base64')
@@ -32,22 +35,22 @@ export function unseal(secret: string, sealed: string): string {
   return decipher.update(bytes.subarray(12, -16)).toString() + decipher.final().toString()
 }
 
-/** The files below `server/tls` that bootstrap data hold. */
+/** The files in `server/tls` that the bootstrap data contains. */
 export const BOOTSTRAP_FILES = [
   ...AUTHORITIES.flatMap(([file]) => [`${file}.crt`, `${file}.key`]),
   'service.key',
 ]
 
 /**
- * The bootstrap data of this server's disk, as it is stored and handed to a joining server: file below
- * `server/tls` to content.
+ * Serializes the bootstrap files on this server's disk as a map from path in `server/tls` to content. This is
+ * what is stored and sent to joining servers.
  */
 export const bootstrapText = (world: World): string =>
   JSON.stringify(
     Object.fromEntries(BOOTSTRAP_FILES.map((name) => [name, readText(`${world.paths.tls}/${name}`) ?? ''])),
   )
 
-/** The same with the time at which the datastore takes them, in seconds. */
+/** Adds the current time, in seconds, to serialized bootstrap data. */
 const stamped = (text: string): string =>
   JSON.stringify({ ...(JSON.parse(text) as object), savedAt: Date.now() / 1000 })
 
@@ -55,8 +58,8 @@ const stamped = (text: string): string =>
 const SKEW = 3
 
 /**
- * Writes bootstrap data to disk. Where the disk has other authorities, or none, all of `server/tls` goes
- * first. @throws Fatal where those on the disk are newer
+ * Writes bootstrap data to disk. If the CAs on disk differ or are missing, `server/tls` is deleted first.
+ * @throws FatalError if the files on disk are newer
  */
 export function restoreToDisk(world: World, text: string): void {
   world.log('info', 'Reconciling bootstrap data between datastore and disk')
@@ -77,8 +80,8 @@ export function restoreToDisk(world: World, text: string): void {
 }
 
 /**
- * Rebuilds `server/tls` from what the datastore of a server that has begun holds. @throws Fatal without data,
- * or with those of another token
+ * Rebuilds `server/tls` from the datastore of an initialized server.
+ * @throws FatalError if the bootstrap data is missing or was encrypted with another token
  */
 export function reconcile(
   world: World,
@@ -92,7 +95,10 @@ export function reconcile(
   restoreToDisk(world, unseal(secret, ours.value))
 }
 
-/** One look at the bootstrap key: `locked` is taken by us now, `wait` means that somebody else holds the lock. */
+/**
+ * Checks the bootstrap key once. `locked` means that this process took the lock, and `wait` that another
+ * holds it.
+ */
 async function attempt(
   world: World,
   store: Datastore,
@@ -115,9 +121,8 @@ async function attempt(
 const OTHER_TOKEN = 'bootstrap data already found and encrypted with different token'
 
 /**
- * Loads the bootstrap data or takes the lock for making it. A lock left by a start that was cut short is
- * waited for (five looks, `lockWaitMs` apart) and then taken over; with `firstStart: etcd` the start is
- * refused for ever instead.
+ * Loads the bootstrap data, or takes the lock to create it. A lock left by an interrupted start is taken over
+ * after five polls, `lockWaitMs` apart. With `firstStart: etcd` the start always fails instead.
  */
 export async function loadBootstrap(
   world: World,
@@ -141,7 +146,7 @@ export async function loadBootstrap(
 }
 
 /**
- * Saves the authorities under the token's secret, so that this datastore and the token are enough to rebuild
+ * Saves the CAs encrypted with the token's secret, so the datastore and the token are enough to rebuild
  * `server/tls`.
  */
 export async function saveBootstrap(world: World, store: Datastore, secret: string): Promise<void> {
@@ -155,18 +160,18 @@ export async function saveBootstrap(world: World, store: Datastore, secret: stri
   await store.put(keyOf(secret), seal(secret, stamped(bootstrapText(world))))
 }
 
-/** The bootstrap data that the datastore has under a token's secret; null where there are none. */
+/** Reads and decrypts the bootstrap data for a token's secret. Returns null if there is none. */
 export async function readBootstrap(store: Datastore, secret: string): Promise<string | null> {
   const held = await store.get(keyOf(secret))
   return held === undefined || held.value === '' ? null : unseal(secret, held.value)
 }
 
-/** Has the datastore keep other bootstrap data, which each server takes to its disk at its next start. */
+/** Replaces the stored bootstrap data. Each server writes it to disk at its next start. */
 export async function replaceBootstrap(store: Datastore, secret: string, text: string): Promise<void> {
   await store.put(keyOf(secret), seal(secret, stamped(text)))
 }
 
-/** Has the datastore keep its bootstrap data under another token's secret. */
+/** Re-encrypts the stored bootstrap data with a new token's secret. */
 export async function rotateSecret(store: Datastore, secret: string, next: string): Promise<void> {
   const held = await store.get(keyOf(secret))
   if (held === undefined || secret === next) return

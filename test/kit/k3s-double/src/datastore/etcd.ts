@@ -5,7 +5,7 @@ import type { Datastore, Entry } from './datastore.ts'
 const encoded = (text: string): string => Buffer.from(text).toString('base64')
 const decoded = (value: unknown): string => Buffer.from(word(value), 'base64').toString()
 
-/** The first key behind all that begin with a prefix. */
+/** Returns the first key that sorts after all keys with this prefix. */
 function endOf(prefix: string): string {
   const bytes = Buffer.from(prefix)
   bytes[bytes.length - 1] = (bytes.at(-1) ?? 0) + 1
@@ -20,7 +20,10 @@ const toEntry = (kv: Json): Entry => ({
 
 const revisionOf = (answer: Json): number => Number(word(part(answer, 'header')['revision'], '0'))
 
-/** The datastore behind a member's JSON gateway. Calls reject with etcd's own words while it has no quorum. */
+/**
+ * A datastore that uses an etcd member's JSON gateway. Calls reject with etcd's error while there is no
+ * quorum.
+ */
 export function etcdStore(api: EtcdApi): Datastore {
   const range = async (body: Json): Promise<Entry[]> =>
     partList(await api.call('/v3/kv/range', body), 'kvs').map(toEntry)

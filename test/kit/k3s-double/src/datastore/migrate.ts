@@ -4,8 +4,8 @@ import type { Datastore } from './datastore.ts'
 import { openSqlite } from './sqlite.ts'
 
 /**
- * Copies every object of a `state.db` into etcd and sets the file aside as `state.db.migrated`; nothing where
- * there is none.
+ * Copies every object from `state.db` into etcd and renames the file to `state.db.migrated`. Does nothing if
+ * the file doesn't exist.
  */
 export async function migrateToEtcd(world: World, store: Datastore): Promise<void> {
   const file = `${world.paths.db}/state.db`

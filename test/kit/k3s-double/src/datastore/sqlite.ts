@@ -54,8 +54,8 @@ function store(database: DatabaseSync): Datastore {
 }
 
 /**
- * Opens `server/db/state.db` in WAL mode with kine's table. @throws with SQLite's own words for a damaged
- * file
+ * Opens `server/db/state.db` in WAL mode with kine's table.
+ * @throws SQLite's error if the file is corrupt
  */
 export async function openSqlite(folder: string, log: Log): Promise<Datastore> {
   const { DatabaseSync } = await import('node:sqlite')

@@ -3,13 +3,13 @@ import { isJson, type Json } from '../api/kube-object.ts'
 import { readText } from '../files.ts'
 import type { World } from '../world.ts'
 
-/** What etcd itself answered instead, in its own words. */
+/** An error that etcd returned, as opposed to a transport failure. */
 export class EtcdRefusal extends Error {
   override readonly name = 'EtcdRefusal'
 }
 
 /**
- * One call of etcd's JSON gateway, e.g. `/v3/kv/range`. Rejects with EtcdRefusal, or with the transport's
+ * Calls a path of etcd's JSON gateway, such as `/v3/kv/range`. Rejects with `EtcdApiError` or a transport
  * error.
  */
 export type EtcdCall = (path: string, body: Json) => Promise<Json>
@@ -19,7 +19,10 @@ export type EtcdApi = { readonly call: EtcdCall; readonly close: () => void }
 
 const TIMEOUT_MS = 10_000
 
-/** The client of a server's own member (`https://127.0.0.1:2379`) or of another one, with `etcd/client.crt`. */
+/**
+ * Creates a client for the local member (`https://127.0.0.1:2379`) or another one, authenticated with
+ * `etcd/client.crt`.
+ */
 export function etcdApi(world: World, url: string): EtcdApi {
   const file = (name: string): string => readText(`${world.paths.tls}/etcd/${name}`) ?? ''
   const agent = new Agent({

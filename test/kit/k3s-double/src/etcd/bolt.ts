@@ -1,4 +1,4 @@
-/** A key of a bucket and its value, as bytes of the file. */
+/** A raw key and value from a bbolt bucket. */
 export type BoltPair = { readonly key: Buffer; readonly value: Buffer }
 
 const HEAD = 16
@@ -9,7 +9,10 @@ type File = { readonly bytes: Buffer; readonly pageSize: number }
 
 const pageAt = ({ bytes, pageSize }: File, id: number): Buffer => bytes.subarray(id * pageSize)
 
-/** The newer of the two meta pages: where the root bucket begins. @throws Error where neither is one */
+/**
+ * Returns the root bucket's page ID from the newer of the two meta pages.
+ * @throws Error if neither meta page is valid
+ */
 function rootOf({ bytes, pageSize }: File): number {
   const metas = [0, 1]
     .map((id) => bytes.subarray(id * pageSize + HEAD))
@@ -38,8 +41,9 @@ function* pairs(file: File, page: Buffer): Generator<BoltPair> {
 }
 
 /**
- * All of one bucket of a bbolt file, in the order of its keys. A bucket that is small lies in its parent's
- * page. @throws Error for a file that is none
+ * Reads all pairs of one bucket of a bbolt file, in key order. Small buckets are stored inline in their
+ * parent's page.
+ * @throws Error if the bytes aren't a bbolt file
  */
 export function readBucket(bytes: Buffer, name: string): BoltPair[] {
   const file = { bytes, pageSize: bytes.length < 64 ? 4096 : bytes.readUInt32LE(HEAD + 8) }

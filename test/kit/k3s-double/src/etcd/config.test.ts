@@ -45,7 +45,7 @@ it('writes a configuration in which etcd-arg wins, for a member whose name is ke
     { cluster: [`${name}=https://10.0.0.1:2380`], state: 'new' },
   )
   const written = readFileSync(file, 'utf8')
-  // the stand-in holds that port itself
+  // The stand-in listens on that port itself.
   expect(written).not.toContain(':2382')
   expect(parse(written)).toMatchObject({
     name,

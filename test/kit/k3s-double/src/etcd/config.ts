@@ -8,8 +8,8 @@ import { loopbackOf } from '../kubelet/addresses.ts'
 import type { World } from '../world.ts'
 
 /**
- * How a member begins: the peers it is told of (`name=url`, itself among them), and whether they are a
- * cluster already. `alone`: it listens on loopback only; `forced`: it goes on with its data as the only
+ * How an etcd member starts: its initial cluster (`name=url`, including itself) and whether that cluster
+ * exists already. With `alone` it listens only on loopback, and with `forced` it reuses its data as the only
  * member.
  */
 export type Beginning = {
@@ -19,7 +19,7 @@ export type Beginning = {
   readonly forced?: boolean
 }
 
-/** A member to be: its name, its node's address. */
+/** The name, node address and options of this server's etcd member. */
 export type MemberSelf = {
   readonly world: World
   readonly options: Options
@@ -27,13 +27,13 @@ export type MemberSelf = {
   readonly ip: string
 }
 
-/** Where a member keeps its data, its configuration and its name. */
+/** The directory with the member's data, configuration and name. */
 export const etcdFolder = (world: World): string => `${world.paths.db}/etcd`
 
-/** What a reset leaves until the next start, so that it is not done twice. */
+/** The marker file that a cluster reset leaves until the next start, so the reset isn't repeated. */
 export const resetFlag = (world: World): string => `${world.paths.db}/reset-flag`
 
-/** The member's name, kept in `server/db/etcd/name`. */
+/** Reads the member's name from `server/db/etcd/name`, generating it on first use. */
 export function keptName(world: World): string {
   const file = `${etcdFolder(world)}/name`
   const kept = readText(file)
@@ -43,7 +43,7 @@ export function keptName(world: World): string {
   return made
 }
 
-/** Whether this server's etcd has begun: its write-ahead log is there. */
+/** True if this server's etcd has run before, which means its write-ahead log exists. */
 export const isEtcdBegun = (world: World): boolean => existsSync(`${etcdFolder(world)}/member/wal`)
 
 const tls = (world: World, pair: string, authority: string) => ({
@@ -58,7 +58,7 @@ const typed = (value: string): string | number | boolean => {
   return /^\d+$/.test(value) ? Number(value) : value
 }
 
-/** `etcd-arg` as configuration: it wins over k3s's own values. */
+/** Converts `etcd-arg` options to etcd config values, which override the k3s defaults. */
 export const etcdArguments = (options: Options): Record<string, string | number | boolean> =>
   Object.fromEntries(
     options
@@ -70,9 +70,9 @@ export const etcdArguments = (options: Options): Record<string, string | number 
   )
 
 /**
- * Writes `server/db/etcd/config` with k3s's keys and values (an etcd leaves out what it does not know), and
- * returns its path. `listen-client-http-urls` is not among them: an etcd that knows it (3.5) takes 2382 for
- * itself and answers no JSON on 2379, where members ask each other.
+ * Writes `server/db/etcd/config` with the settings that k3s uses, and returns its path. etcd ignores unknown
+ * keys. `listen-client-http-urls` is omitted, because etcd 3.5 would then take port 2382 and stop serving
+ * JSON on 2379, which members use to call each other.
  */
 export function writeEtcdConfig(self: MemberSelf, beginning: Beginning): string {
   const { world, ip } = self
@@ -83,7 +83,7 @@ export function writeEtcdConfig(self: MemberSelf, beginning: Beginning): string 
     'client-transport-security': tls(world, 'server-client', 'server-ca'),
     'data-dir': etcdFolder(world),
     'election-timeout': 5000,
-    // this etcd's own default, but not beside a configuration file
+    // This is on by default in this etcd version, but not when a config file is used.
     'enable-grpc-gateway': true,
     'experimental-initial-corrupt-check': true,
     'heartbeat-interval': 500,

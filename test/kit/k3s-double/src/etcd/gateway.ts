@@ -2,8 +2,8 @@ import { once } from 'node:events'
 import { connect, createServer } from 'node:net'
 
 /**
- * Opens port 2382 of a loopback address as the way to etcd's JSON gateway, which this etcd serves on 2379:
- * bytes are passed, so TLS and certificates are etcd's.
+ * Forwards loopback port 2382 to etcd's JSON gateway, which this etcd serves on 2379. It is a plain TCP
+ * proxy, so etcd handles TLS.
  */
 export async function openGateway(loopback: string): Promise<void> {
   const listener = createServer((client) => {

@@ -9,7 +9,7 @@ import { etcdApi, EtcdRefusal } from './api.ts'
 import { type Beginning, etcdFolder, type MemberSelf } from './config.ts'
 import { type Member, readInfo } from './members.ts'
 
-/** A failure that a joining server gets over by asking again, with what it says while it waits. */
+/** A join failure that the server logs and then retries. */
 class Waiting extends Error {
   override readonly name = 'Waiting'
 }
@@ -29,7 +29,7 @@ async function membersBy(access: Access): Promise<Member[]> {
   return readInfo(answer.body)
 }
 
-/** Asks one voter after the other, until one can be reached, to take this server in as a learner. */
+/** Asks the first reachable voter to add this server as a learner. */
 async function addLearner({ world, ip }: MemberSelf, members: readonly Member[]): Promise<void> {
   let last: unknown = new Error('no member can be reached')
   for (const url of members.filter((member) => !member.isLearner).flatMap((member) => member.clientUrls)) {
@@ -49,7 +49,7 @@ async function addLearner({ world, ip }: MemberSelf, members: readonly Member[])
   throw isWaitedOut(text) ? new Waiting(waitsToJoin(text)) : last
 }
 
-/** @throws Waiting, or what ends the process */
+/** @throws RetryableJoinError, or another error that ends the process */
 async function attempt(self: MemberSelf, access: Access): Promise<Beginning> {
   const { world, name, ip } = self
   const members = await membersBy(access)
@@ -76,10 +76,9 @@ async function attempt(self: MemberSelf, access: Access): Promise<Beginning> {
 }
 
 /**
- * Joins a cluster through one of its servers: once a second until it is taken in as a learner; one at a time
- * is.
- *
- * @throws Ended with exit code 0 where asking again is of no use, e.g. for a node name that a member has
+ * Joins a cluster through one of its servers, retrying every second until it is added as a learner. etcd
+ * allows one learner at a time.
+ * @throws ExitError with code 0 if retrying can't help, such as for a duplicate node name
  */
 export async function joinCluster(self: MemberSelf, access: Access): Promise<Beginning> {
   const { world } = self

@@ -1,7 +1,9 @@
 import { isJson, part, partList, word } from '../api/kube-object.ts'
 import type { EtcdApi } from './api.ts'
 
-/** A member as etcd lists it; ids are decimal text, `name` is empty until it has started once. */
+/**
+ * A member as etcd lists it. `id` is a decimal string, and `name` is empty until the member has started once.
+ */
 export type Member = {
   readonly id: string
   readonly name: string
@@ -14,8 +16,7 @@ const texts = (value: unknown): string[] =>
   Array.isArray(value) ? value.filter((item) => typeof item === 'string') : []
 
 /**
- * The member list of an answer of `/v3/cluster/member/list`, or of `/db/info` when its ids were put in
- * quotes.
+ * Parses the members from a `/v3/cluster/member/list` response, or from `/db/info` once its IDs are quoted.
  */
 export const membersOf = (answer: unknown): Member[] =>
   partList(answer, 'members').map((one) => ({
@@ -26,13 +27,12 @@ export const membersOf = (answer: unknown): Member[] =>
     isLearner: one['isLearner'] === true,
   }))
 
-/** Every member that a member's cluster has. */
 export const listMembers = async (api: EtcdApi): Promise<Member[]> =>
   membersOf(await api.call('/v3/cluster/member/list', {}))
 
 /**
- * What `/db/info` prints: ids as bare numbers, beyond what a double holds, and nothing that is empty or
- * false.
+ * Formats the `/db/info` response. IDs are bare numbers that exceed double precision, and empty or false
+ * fields are omitted.
  */
 export function infoText(members: readonly Member[]): string {
   const one = (member: Member): string => {
@@ -47,11 +47,11 @@ export function infoText(members: readonly Member[]): string {
   return `{"members":[${members.map(one).join(',')}]}\n`
 }
 
-/** Reads what `/db/info` printed, ids as text. */
+/** Parses a `/db/info` response, preserving IDs as strings. */
 export const readInfo = (text: string): Member[] =>
   membersOf(JSON.parse(text.replaceAll(/"ID":(\d+)/g, '"ID":"$1"')))
 
-/** What a member says of itself: its id, the leader's (`0`: none is known), whether it only learns, its sizes. */
+/** An etcd member's status. `leader` is `0` if no leader is known. */
 export type Status = {
   readonly id: string
   readonly leader: string
@@ -61,7 +61,7 @@ export type Status = {
   readonly used: string
 }
 
-/** Asks one member, even a learner or one without a leader. */
+/** Reads one member's status. This also works for learners and for members without a leader. */
 export async function readStatus(api: EtcdApi): Promise<Status> {
   const answer = await api.call('/v3/maintenance/status', {})
   return {

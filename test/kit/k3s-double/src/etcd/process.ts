@@ -6,14 +6,14 @@ import type { World } from '../world.ts'
 export type EtcdProcess = { readonly ended: Promise<number | null>; readonly stop: () => Promise<void> }
 
 /**
- * Keeps etcd no longer than its parent: standard input is a pipe that nobody writes to, and its end is the
- * parent's, however that ended. The shell becomes etcd, so the process to be signalled is etcd itself.
+ * Kills etcd when its parent exits for any reason, detected as EOF on a stdin pipe that is never written to.
+ * The shell execs etcd, so signals reach etcd directly.
  */
 const SCRIPT = 'exec 3<&0 </dev/null; (read -r _ <&3; kill -KILL $$ 2>/dev/null) & exec 3<&-; exec "$@"'
 
 const PATIENCE_MS = 5000
 
-/** Starts etcd with a configuration file; what it logs goes where this process logs. */
+/** Starts etcd with a config file. By default it logs to this process's output. */
 export function startEtcd(
   world: World,
   configFile: string,

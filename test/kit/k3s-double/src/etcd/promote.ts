@@ -11,7 +11,7 @@ async function promoteLearners({ api, self: { world } }: EtcdServer): Promise<vo
   }
 }
 
-/** Promotes learners that are in sync, every `promoteMs`, while this server's member leads. */
+/** Promotes in-sync learners every `promoteMs` while this server's member is the leader. */
 export async function keepPromoting(etcd: EtcdServer): Promise<void> {
   const { world } = etcd.self
   while (!world.stopping.aborted) {

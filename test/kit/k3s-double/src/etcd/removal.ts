@@ -8,7 +8,7 @@ import { listMembers } from './members.ts'
 
 const tombstone = (world: World): string => `${etcdFolder(world)}/tombstone`
 
-/** Whether one of these members answers with a list in which the name is not. */
+/** True if the first reachable member doesn't list a member with this name. */
 async function isMissing(world: World, name: string, urls: readonly string[]): Promise<boolean> {
   for (const url of urls) {
     const api = etcdApi(world, url)
@@ -20,8 +20,7 @@ async function isMissing(world: World, name: string, urls: readonly string[]): P
 }
 
 /**
- * Where the other members know a member no more: marks its data, so that the next start joins anew, and says
- * so.
+ * If the other members no longer list this one, logs that and writes a tombstone, so the next start rejoins.
  */
 export async function noteRemoval(world: World, name: string, others: readonly string[]): Promise<boolean> {
   if (!(await isMissing(world, name, others))) return false
@@ -30,10 +29,10 @@ export async function noteRemoval(world: World, name: string, others: readonly s
   return true
 }
 
-/** Whether this server's member was taken out of its cluster. */
+/** True if this server's member was removed from its cluster. */
 export const hasTombstone = (world: World): boolean => existsSync(tombstone(world))
 
-/** Sets the data of a removed member aside. */
+/** Moves a removed member's data to a backup directory. */
 export function setRemovedAside(world: World): void {
   world.log('info', K3S_SAYS.rejoins)
   renameSync(etcdFolder(world), `${world.paths.db}/etcd-backup-${Math.floor(Date.now() / 1000)}`)
@@ -51,8 +50,7 @@ async function removeOnce(world: World, api: EtcdApi, name: string): Promise<voi
 }
 
 /**
- * Takes a member out of the cluster by its name, asking again each second: etcd refuses while peers came back
- * only just now.
+ * Removes a member by name, retrying every second, because etcd refuses shortly after peers have reconnected.
  */
 export async function removeMember(world: World, api: EtcdApi, name: string): Promise<void> {
   while (!world.stopping.aborted) {

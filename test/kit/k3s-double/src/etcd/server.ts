@@ -10,21 +10,21 @@ import { listMembers, readStatus } from './members.ts'
 import { startEtcd } from './process.ts'
 import { noteRemoval } from './removal.ts'
 
-/** A server's own member. */
+/** A server's local etcd member. */
 export type EtcdServer = {
   readonly api: EtcdApi
   readonly self: MemberSelf
-  /** Brings the member up; resolves when it votes and knows a leader. */
+  /** Starts the member, and resolves once it is a voter with a leader. */
   readonly up: () => Promise<void>
-  /** Rejects when etcd ended by itself. */
+  /** Rejects if etcd exits unexpectedly. */
   readonly broken: Promise<never>
-  /** Whether the member leads its cluster; an answer is good for a second. */
+  /** Whether the member is the leader. The result is cached for a second. */
   readonly leads: () => Promise<boolean>
 }
 
 /**
- * What k3s says of what keeps a member from being of use, or undefined: it votes, and a read through the
- * quorum came back.
+ * Returns the k3s log message for why the member isn't usable yet, or undefined if it is a voter and a quorum
+ * read succeeds.
  */
 async function faultOf(world: World, api: EtcdApi): Promise<string | undefined> {
   const status = await readStatus(api).catch(() => undefined)
@@ -65,7 +65,7 @@ function leadership(api: EtcdApi): () => Promise<boolean> {
   }
 }
 
-/** Where the other members are, looked at every five seconds: known too when the own one is gone. */
+/** Polls the other members' URLs every five seconds, so they are still known after the local member stops. */
 function watchPeers(world: World, api: EtcdApi, ip: string): () => readonly string[] {
   let known: readonly string[] = []
   const keep = async (): Promise<void> => {
@@ -83,9 +83,8 @@ function watchPeers(world: World, api: EtcdApi, ip: string): () => readonly stri
 }
 
 /**
- * A member that begins as it is told when it is brought up; its etcd is this process's child and ends with
- * it. `others`: client URLs to ask, besides the ones that it knows by then, whether it was removed, when its
- * etcd ended by itself.
+ * Creates a member whose etcd runs as a child process and exits with this one. If etcd exits unexpectedly,
+ * the known peers and the client URLs in `others` are asked whether the member was removed.
  */
 export function etcdServer(
   self: MemberSelf,
@@ -101,7 +100,7 @@ export function etcdServer(
     world.onStop(etcd.stop)
     const peers = watchPeers(world, api, self.ip)
     void etcd.ended.then(async (code) => {
-      // a SIGTERM for the whole unit reaches etcd first
+      // A SIGTERM for the whole unit reaches etcd first.
       await pause(world, 500)
       const removed = await noteRemoval(world, self.name, [...peers(), ...others])
       if (!removed) reject(new Fatal(`etcd exited: ${code === null ? 'signal' : `exit status ${code}`}`))

@@ -2,13 +2,13 @@ import { readFileSync } from 'node:fs'
 import type { World } from '../world.ts'
 import { etcdFolder } from './config.ts'
 
-/** A key and its value as they lie in a member's data. */
+/** A key and value as stored in an etcd member's database file. */
 export type Stored = { readonly key: string; readonly value: string }
 
 const PREFIX = '/bootstrap/'
 const KEY_BYTES = PREFIX.length + 12
 
-/** One number of a protocol buffer at a place, and where it ends. */
+/** Reads a protobuf varint at an offset, and returns its value and end offset. */
 function varint(bytes: Buffer, at: number): { readonly value: number; readonly end: number } {
   let value = 0
   for (let index = at, factor = 1; index < bytes.length; index += 1, factor *= 128) {
@@ -20,8 +20,7 @@ function varint(bytes: Buffer, at: number): { readonly value: number; readonly e
 }
 
 /**
- * The value of an etcd key-value record whose key ends here, and the revision (field 3) of its last change;
- * the value is field 5.
+ * Reads the value (field 5) and modification revision (field 3) of the etcd record whose key ends at `at`.
  */
 function valueBehind(bytes: Buffer, at: number): { readonly value: string; readonly changed: number } {
   let [place, changed] = [at, 0]
@@ -36,8 +35,8 @@ function valueBehind(bytes: Buffer, at: number): { readonly value: string; reado
 }
 
 /**
- * Every bootstrap record in the bytes of a member's database, the newest first: values are never torn, as a
- * large one has pages in a row.
+ * Finds every bootstrap record in a member's database file, newest first. Values are never split, because
+ * large ones use contiguous pages.
  */
 export function bootstrapRecords(bytes: Buffer): Stored[] {
   const found: (Stored & { readonly changed: number })[] = []
@@ -53,8 +52,8 @@ export function bootstrapRecords(bytes: Buffer): Stored[] {
 }
 
 /**
- * Reads the bootstrap data of a stopped member from its files, which needs neither etcd nor a quorum. @throws
- * Error where there is no database yet
+ * Reads a stopped member's bootstrap data from its files, which needs neither etcd nor a quorum.
+ * @throws Error if there is no database yet
  */
 export function storedBootstrap(world: World): Stored[] {
   try {

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { readBucket } from './bolt.ts'
 
-/** A key and its newest value in a copy of a member's data. */
+/** A key and its latest value in an etcd snapshot. */
 export type StoredEntry = { readonly key: string; readonly value: string }
 
 const BYTES = 2
@@ -16,7 +16,7 @@ function varint(bytes: Buffer, from: number): { readonly value: number; readonly
   }
 }
 
-/** The fields of a protocol buffer that are bytes, by number; other numbers are left out. */
+/** Returns the length-delimited fields of a protobuf message by field number, skipping numeric fields. */
 function byteFields(bytes: Buffer): Map<number, Buffer> {
   const found = new Map<number, Buffer>()
   for (let at = 0; at < bytes.length;) {
@@ -30,7 +30,10 @@ function byteFields(bytes: Buffer): Map<number, Buffer> {
 
 const SUM = 32
 
-/** The database in a snapshot, whose last bytes are the SHA-256 of those before. @throws Error in etcd's words */
+/**
+ * Verifies a snapshot's trailing SHA-256 and returns the database without it.
+ * @throws Error with etcd's message if the checksum is missing or wrong
+ */
 export function checkedSnapshot(bytes: Buffer): Buffer {
   if (bytes.length % 512 !== SUM) throw new Error('snapshot missing hash but --skip-hash-check=false')
   const [database, sum] = [bytes.subarray(0, -SUM), bytes.subarray(-SUM)]
@@ -41,8 +44,8 @@ export function checkedSnapshot(bytes: Buffer): Buffer {
 }
 
 /**
- * What was there at the end: revisions follow each other, and a key that was deleted last has a `t` behind
- * its revision.
+ * Returns the latest value of each key that still exists. Revisions are stored in order, and a deletion has a
+ * `t` after its revision.
  */
 export function storedEntries(database: Buffer): StoredEntry[] {
   const newest = new Map<string, string | undefined>()

@@ -15,7 +15,7 @@ const objectsIn = (text: string): unknown[] =>
         : [value]
   })
 
-/** `kubectl apply -f FILE|-`: makes objects; one that is there is merged with what is given. */
+/** Implements `kubectl apply -f FILE|-`. It creates each object, or merge-patches it if it exists. */
 export async function applyObjects(session: Session, given: Given): Promise<void> {
   const file = given.flags.get('filename') ?? '-'
   for (const value of objectsIn(readFileSync(file === '-' ? 0 : file, 'utf8'))) {

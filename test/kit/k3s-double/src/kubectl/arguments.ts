@@ -1,6 +1,6 @@
 import { KubectlError } from './connect.ts'
 
-/** A kubectl command line taken apart. */
+/** A parsed kubectl command line. */
 export type Given = { readonly words: readonly string[]; readonly flags: ReadonlyMap<string, string> }
 
 const SHORT: Readonly<Record<string, string>> = {
@@ -28,7 +28,7 @@ const SWITCHES: ReadonlySet<string> = new Set([
 
 type Flag = { readonly name: string; readonly attached: string | undefined }
 
-/** A word that begins with a dash: `--name`, `--name=value`, `-o`, `-ojson`, `-o=json`. */
+/** Parses a flag in the form `--name`, `--name=value`, `-o`, `-ojson` or `-o=json`. */
 function readFlag(word: string): Flag {
   if (word.startsWith('--')) {
     const [name = '', ...value] = word.slice(2).split('=')
@@ -40,7 +40,10 @@ function readFlag(word: string): Flag {
   return { name, attached: word.slice(2).replace(/^=/, '') || undefined }
 }
 
-/** Splits words and flags (`--a=b`, `--a b`, `-o json`, `-ojson`, switches). */
+/**
+ * Splits a command line into positional arguments and flags (`--a=b`, `--a b`, `-o json`, `-ojson`,
+ * switches).
+ */
 export function readGiven(given: readonly string[]): Given {
   const words: string[] = []
   const flags = new Map<string, string>()

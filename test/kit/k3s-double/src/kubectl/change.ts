@@ -10,7 +10,7 @@ const patchNode = (session: Session, name: string, value: unknown): Promise<unkn
     'patch nodes',
   )
 
-/** Has a Node take no more pods, or take them again; gives kubectl's line for it. */
+/** Cordons or uncordons a Node, and returns kubectl's output line. */
 export async function setCordon(session: Session, name: string, on: boolean): Promise<string> {
   const answer = await ask(session.access, { path: `/api/v1/nodes/${name}` }, 'get nodes')
   const already = (part(JSON.parse(answer.body), 'spec')['unschedulable'] === true) === on
@@ -45,7 +45,7 @@ export async function patchObject(session: Session, given: Given): Promise<void>
   session.out(`node/${name} patched\n`)
 }
 
-/** Deletes one object; false where there is none and that may be. */
+/** Deletes one object. Returns false if it doesn't exist and `mayBeAbsent` is set. */
 async function erase(
   session: Session,
   { path, about }: { readonly path: string; readonly about: string },

@@ -32,7 +32,7 @@ export function readAccess(file: string): Access {
   }
 }
 
-/** Sends a request, and turns what went wrong into kubectl's words. */
+/** Sends a request, and converts failures to kubectl's error messages. */
 export async function ask(access: Access, what: Ask, about: string): Promise<Answered> {
   const answer = await send(access, what).catch((error: unknown) => {
     const text = error instanceof Error ? error.message : String(error)

@@ -5,7 +5,7 @@ import { setCordon } from './change.ts'
 import { ask, KubectlError } from './connect.ts'
 import { findResource, pathOf, type Session } from './session.ts'
 
-/** As long as pods take that end quickly. */
+/** Roughly how long quickly terminating pods take to be evicted. */
 const EVICTION_MS = 1_500
 
 const listOf = async (session: Session, type: string, query = ''): Promise<KubeObject[]> => {
@@ -25,7 +25,10 @@ const guards = (budget: KubeObject, pod: KubeObject): boolean =>
     ([key, value]) => part(pod, 'metadata', 'labels')[key] === value,
   )
 
-/** Does what Kubernetes's controller of budgets does all the time: says how many pods may go. */
+/**
+ * Computes and stores how many disruptions a budget allows, as the Kubernetes disruption controller does
+ * continuously.
+ */
 async function allowedBy(session: Session, budget: KubeObject): Promise<number> {
   const pods = (await listOf(session, 'pods')).filter((pod) => guards(budget, pod))
   const allowed = Math.max(0, pods.length - Number(part(budget, 'spec')['minAvailable'] ?? 0))
@@ -46,7 +49,9 @@ async function allowedBy(session: Session, budget: KubeObject): Promise<number> 
   return allowed
 }
 
-/** Evicts a pod, or deletes it whatever its budgets say; false where one holds it. */
+/**
+ * Evicts a pod, or deletes it regardless of budgets if forced. Returns false if a budget blocks the eviction.
+ */
 async function evict(session: Session, pod: KubeObject, isForced: boolean): Promise<boolean> {
   if (!isForced)
     for (const budget of await listOf(session, 'poddisruptionbudgets'))
@@ -66,8 +71,9 @@ const refuseAlone = (node: string, pods: readonly KubeObject[]): void => {
 }
 
 /**
- * `kubectl drain NODE… [--force] [--disable-eviction]`: cordons at once, and takes a while. Pods that budgets
- * hold are tried once, not until `--timeout`; nothing starts others in their place.
+ * Implements `kubectl drain NODE… [--force] [--disable-eviction]`. It cordons immediately and takes a moment
+ * to evict. Pods blocked by a budget are tried once rather than until `--timeout`, and evicted pods aren't
+ * recreated.
  */
 export async function drain(session: Session, given: Given): Promise<void> {
   for (const node of given.words) {

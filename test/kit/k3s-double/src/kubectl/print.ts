@@ -80,7 +80,7 @@ export function nodeTable(nodes: readonly KubeObject[], wide: boolean): string[]
   return [['NAME', 'STATUS', 'ROLES', 'AGE', 'VERSION', ...more], ...nodes.map((node) => nodeRow(node, wide))]
 }
 
-/** The table of any other resource: namespace where asked for, name, age. */
+/** Builds the table for resources other than Nodes: the namespace if requested, the name and the age. */
 export function plainTable(items: readonly KubeObject[], allNamespaces: boolean): string[][] {
   const rows = items.map((item) => [
     ...(allNamespaces ? [word(item.metadata['namespace'])] : []),
@@ -91,9 +91,8 @@ export function plainTable(items: readonly KubeObject[], allNamespaces: boolean)
 }
 
 /**
- * A template of `{.a.b[0].c}` paths (several may be joined) over an object: lists without an index are joined
- * by spaces with `[*]`, `[?(@.a)]` and `[?(@.a=="b")]` pick from them, `{range .a[*]}…{end}` goes through
- * them, `{"\t"}` is text.
+ * Evaluates a subset of kubectl's JSONPath: paths like `{.a.b[0].c}`, `[*]` (joined by spaces), the filters
+ * `[?(@.a)]` and `[?(@.a=="b")]`, `{range .a[*]}…{end}`, and quoted text literals.
  */
 export function jsonPath(template: string, value: unknown): string {
   const parts = /\{range ([^}]*)\}(.*?)\{end\}|\{([^}]*)\}/gs
@@ -130,7 +129,7 @@ function pick(value: unknown, key: string): unknown[] {
   return next === undefined ? [] : [next]
 }
 
-/** One object or list in an output form; undefined when the form is not one of json, yaml, name, jsonpath. */
+/** Formats an object or list. Returns undefined if the format isn't json, yaml, name or jsonpath. */
 export function printAs(
   form: string,
   value: unknown,

@@ -51,12 +51,12 @@ const VERBS: Readonly<Record<string, Verb>> = {
   config: async (session) => session.out(printJson({ server: session.access.url })),
 }
 
-/** `kubectl …` as far as the table in the README says; failures go to standard error with exit code 1. */
+/** Implements the kubectl subset listed in the README. Failures go to standard error with exit code 1. */
 export async function runKubectl(
   started: Started & { readonly out: (text: string) => void },
 ): Promise<number> {
   try {
-    // Flags may stand before the verb too, as in kubectl.
+    // As in kubectl, flags may also come before the verb.
     const {
       words: [verb = '', ...words],
       flags,

@@ -2,7 +2,7 @@ import type { Access } from '../agent/client.ts'
 import { RESOURCES, type Resource } from '../api/resources.ts'
 import { KubectlError } from './connect.ts'
 
-/** What every kubectl verb is given. */
+/** The connection and output that every kubectl verb receives. */
 export type Session = {
   readonly access: Access
   readonly version: string
@@ -25,7 +25,10 @@ const SHORT: Readonly<Record<string, string>> = {
   pv: 'persistentvolumes',
 }
 
-/** The resource that a word names: plural, singular, short or kind. @throws KubectlError for any other word */
+/**
+ * Finds a resource by its plural, singular, short name or kind.
+ * @throws KubectlError if the name is unknown
+ */
 export function findResource(word: string): Resource {
   const wanted = SHORT[word] ?? word.toLowerCase()
   const found = RESOURCES.find(

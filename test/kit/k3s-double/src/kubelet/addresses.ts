@@ -6,7 +6,7 @@ import { Fatal } from '../log.ts'
 const firstV4 = (device: string): string | undefined =>
   networkInterfaces()[device]?.find((address) => address.family === 'IPv4')?.address
 
-/** The loopback address on which a node of this address listens: k3s keeps to its family. */
+/** Returns the loopback address of the same IP family as the node address, as k3s does. */
 export const loopbackOf = (ip: string): string => (ip.includes(':') ? '::1' : '127.0.0.1')
 
 /** The device of the default route with the lowest metric, from `/proc/net/route`. */
@@ -19,7 +19,7 @@ export function defaultDevice(table: string): string | undefined {
     .sort((a, b) => Number(a[6]) - Number(b[6]))[0]?.[0]
 }
 
-/** @throws Fatal when `flannel-iface` names what is not there */
+/** @throws FatalError if the interface in `flannel-iface` doesn't exist */
 export function checkFlannelInterface(options: Options): void {
   const device = options.one('flannel-iface') ?? ''
   if (device !== '' && networkInterfaces()[device] === undefined)
@@ -27,8 +27,9 @@ export function checkFlannelInterface(options: Options): void {
 }
 
 /**
- * The node's address: `node-ip`, else the address of `flannel-iface`, else of the default route's device. @throws
- * Fatal without any
+ * Chooses the node address: `node-ip`, else the address of `flannel-iface`, else that of the default route's
+ * device.
+ * @throws FatalError if there is none
  */
 export function chooseNodeIp(options: Options): string {
   const given = options.all('node-ip')[0]

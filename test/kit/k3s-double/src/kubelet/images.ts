@@ -1,10 +1,7 @@
 import { readdirSync } from 'node:fs'
 import type { World } from '../world.ts'
 
-/**
- * Says of every archive in the images folder that it was imported, as containerd's import does (nothing is
- * unpacked).
- */
+/** Logs an import of every archive in the images directory, as containerd would. Nothing is unpacked. */
 export function importImages(world: World): void {
   const archives = (): string[] => {
     try {

@@ -15,7 +15,7 @@ const ALLOWED = new Set([
   'topology.kubernetes.io/zone',
 ])
 
-/** Labels of `node-label` that kubelet may not give its own Node. */
+/** Returns the `node-label` keys that the kubelet isn't allowed to set on its own Node. */
 export function refusedLabels(given: readonly string[]): string[] {
   return given
     .map((pair) => pair.split('=')[0] ?? '')
@@ -26,7 +26,7 @@ export function refusedLabels(given: readonly string[]): string[] {
     })
 }
 
-/** The values that `protect-kernel-defaults` asks for. */
+/** The sysctl values that `protect-kernel-defaults` requires. */
 export const KERNEL_DEFAULTS: readonly (readonly [flag: string, wanted: string])[] = [
   ['vm/overcommit_memory', '1'],
   ['vm/panic_on_oom', '0'],
@@ -35,8 +35,8 @@ export const KERNEL_DEFAULTS: readonly (readonly [flag: string, wanted: string])
 ]
 
 /**
- * What kubelet refuses to start over: one text for each kernel value that differs; empty without
- * `protect-kernel-defaults`.
+ * Returns the kubelet's error for each sysctl that differs from the required value. Empty unless
+ * `protect-kernel-defaults` is set.
  */
 export function kernelFaults(
   options: Options,

@@ -15,7 +15,7 @@ const patch = (access: Access, path: string, value: unknown): Promise<Answered> 
 
 const pathOf = (self: NodeSelf): string => `/api/v1/nodes/${self.world.node}`
 
-/** Registers the Node, or merges labels and annotations into the one that is there. */
+/** Registers the Node, or merges labels and annotations into the existing one. */
 async function register(self: NodeSelf, access: Access): Promise<void> {
   const found = await send(access, { path: pathOf(self) })
   if (found.status === 404) {
@@ -49,7 +49,7 @@ async function renewLease(self: NodeSelf, access: Access): Promise<void> {
 async function beat(self: NodeSelf, access: Access): Promise<void> {
   const found = await send(access, { path: pathOf(self) })
   if (found.status === 200) await renewLease(self, access)
-  // a kubelet registers once in its life: a Node that was deleted comes back with the next start
+  // A kubelet registers only once per process, so a deleted Node returns only after a restart.
   if (found.status === 404)
     throw new Error(`error getting node "${self.world.node}": nodes "${self.world.node}" not found`)
   if (/"status":"Unknown"/.test(found.body))
@@ -86,7 +86,7 @@ async function untilDone(self: NodeSelf, work: () => Promise<unknown>): Promise<
   }
 }
 
-/** A label that kubelet may not set ends the whole process with exit code 0. */
+/** A forbidden label makes the whole process exit with code 0. */
 function checkLabels({ world, options }: NodeSelf): void {
   const refused = refusedLabels(options.all('node-label'))
   if (refused.length === 0) return
@@ -95,7 +95,7 @@ function checkLabels({ world, options }: NodeSelf): void {
   throw new Ended(0)
 }
 
-/** Another kernel value ends the process with exit code 1 and without a fatal line. */
+/** A wrong sysctl value makes the process exit with code 1, without a fatal log line. */
 function checkKernel({ world, options }: NodeSelf): void {
   const faults = kernelFaults(options)
   if (faults.length === 0) return
@@ -107,10 +107,9 @@ function checkKernel({ world, options }: NodeSelf): void {
 }
 
 /**
- * Starts the kubelet: refuses on wrong kernel values, registers the Node (resolves then), and goes on to
- * Ready and heartbeats.
- *
- * @throws Ended when a label is refused or `protect-kernel-defaults` finds other values
+ * Starts the kubelet and resolves once the Node is registered. It then becomes Ready and sends heartbeats in
+ * the background.
+ * @throws ExitError if a label is forbidden or the `protect-kernel-defaults` check fails
  */
 export async function startKubelet(self: NodeSelf, access: Access): Promise<void> {
   self.world.log('info', 'Running kubelet --cloud-provider=external --hostname-override=' + self.world.node)

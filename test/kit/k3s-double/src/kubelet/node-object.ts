@@ -5,12 +5,12 @@ import type { Options } from '../config/options.ts'
 import { readText } from '../files.ts'
 import type { World } from '../world.ts'
 
-/** What a kubelet says of itself. */
+/** The data from which the kubelet builds its Node object. */
 export type NodeSelf = {
   readonly world: World
   readonly options: Options
   readonly ip: string
-  /** Whether the node is a server with a member of etcd. */
+  /** Whether the node is a server with an etcd member. */
   readonly isMember?: boolean
 }
 
@@ -138,8 +138,8 @@ const status = (self: NodeSelf, ready: boolean): Json => ({
 })
 
 /**
- * The Node of a first registration: configured labels and taints, and two taints that stay until a moment
- * after it is Ready.
+ * Builds the Node for a first registration, with the configured labels and taints, plus two taints that are
+ * removed shortly after it is Ready.
  */
 export function newNode(self: NodeSelf): KubeObject {
   const passing = [
@@ -164,8 +164,8 @@ export function newNode(self: NodeSelf): KubeObject {
 }
 
 /**
- * What a restarted kubelet changes of its Node: labels and annotations are merged, taints are left, status is
- * told anew.
+ * The patch that a restarted kubelet applies to its Node. Labels and annotations are merged, taints are
+ * untouched, and the status is posted separately.
  */
 export const nodeUpdate = (self: NodeSelf): Json => ({
   metadata: { annotations: annotations(self), labels: labels(self) },
@@ -180,5 +180,4 @@ export const isReady = (node: KubeObject): boolean =>
     (one) => isJson(one) && one['type'] === 'Ready' && one['status'] === 'True',
   )
 
-/** The Node's name. */
 export const nameOf = (node: KubeObject): string => String(part(node, 'metadata')['name'])

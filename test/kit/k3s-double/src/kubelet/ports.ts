@@ -28,7 +28,7 @@ export async function openNodePorts(nodeIp: string): Promise<void> {
   await bind(silent(), 10250, '::')
 }
 
-/** Opens ports of loopback that only accept and close. */
+/** Opens loopback ports that accept connections and close them immediately. */
 export async function openSilent(...ports: readonly number[]): Promise<void> {
   for (const port of ports) await bind(silent(), port, '127.0.0.1')
 }

@@ -7,12 +7,12 @@ import type { World } from '../world.ts'
 const quiet = (command: string, ...given: readonly string[]): boolean =>
   spawnSync(command, given, { stdio: 'ignore' }).status === 0
 
-/** The folder below `data` that the release unpacks itself into. */
+/** The name of the directory in `data` that a k3s release unpacks into. */
 export const unpackedName = (version: string): string => createHash('sha256').update(version).digest('hex')
 
 /**
- * Unpacks: `data/<hash>/bin`, `data/current`, `data/previous` after an upgrade. Returns false where it was
- * there already.
+ * Creates `data/<hash>/bin` and `data/current`, plus `data/previous` after an upgrade. Returns false if the
+ * release was already unpacked.
  */
 export function unpack(world: World): boolean {
   const data = `${world.paths.data}/data`
@@ -31,13 +31,13 @@ export function unpack(world: World): boolean {
 }
 
 /**
- * The programs of iptables that k3s brings; here they lead to the host's own, under which name it has them or
- * not.
+ * The iptables programs that k3s bundles. The stand-in links them to the host's xtables binary, whether or
+ * not the host has these names.
  */
 const IPTABLES = ['iptables', 'ip6tables'].flatMap((name) => [name, `${name}-save`, `${name}-restore`])
 const XTABLES = '/usr/sbin/xtables-nft-multi'
 
-/** Unpacks them and looks for programs there too, after those of the host, as k3s does. */
+/** Installs the bundled tools and appends them to PATH, after the host's own, as k3s does. */
 function bringTools(world: World): void {
   const folder = `${world.paths.data}/data/current/bin/aux`
   mkdirSync(folder, { recursive: true })
@@ -53,10 +53,7 @@ function shimRuns(world: World): boolean {
     .some((pid) => (readText(`/proc/${pid}/cmdline`) ?? '').startsWith(wanted))
 }
 
-/**
- * A process in the place of a container's shim: it outlives the unit, because the unit kills only its main
- * process.
- */
+/** Starts a fake containerd shim. It outlives the unit, because the unit only kills its main process. */
 function startShim(world: World): void {
   if (shimRuns(world)) return
   const shim = `${world.paths.data}/data/${unpackedName(world.version)}/bin/containerd-shim-runc-v2`
@@ -83,7 +80,7 @@ const CHAINS = [
   ['filter', 'FLANNEL-FWD'],
 ] as const
 
-/** Folders, the VXLAN link, netfilter chains: what a node without any pod leaves behind. */
+/** Creates what a node has even without pods: directories, the VXLAN link and netfilter chains. */
 export function prepareNode(world: World, podCidr: string): void {
   mkdirSync(`${world.paths.run}/containerd`, { recursive: true, mode: 0o711 })
   mkdirSync(`${world.paths.kubelet}/pods`, { recursive: true, mode: 0o750 })
@@ -100,13 +97,13 @@ export function prepareNode(world: World, podCidr: string): void {
   for (const [table, chain] of CHAINS) quiet('iptables', '-w', '-t', table, '-N', chain)
 }
 
-/** Whether the kubelet has a pod of its own to run: a file in `agent/pod-manifests`. */
+/** True if `agent/pod-manifests` contains a static pod. */
 export function hasStaticPod(world: World): boolean {
   const folder = `${world.paths.agent}/pod-manifests`
   return existsSync(folder) && readdirSync(folder).length > 0
 }
 
-/** What the first pod brings: a shim process, its mounts, the bridge and an address reservation. */
+/** Creates the side effects of a first pod: a shim process, its mounts, the bridge and an IP reservation. */
 export function startPod(world: World): void {
   if (!world.settings.sideEffects) return
   startShim(world)

@@ -38,7 +38,7 @@ const serial = (): string => `00${randomBytes(8).toString('hex')}`
 const pem = (certificate: X509Certificate): string => `${certificate.toString('pem').trimEnd()}\n`
 const minuteAgo = (): Date => new Date(Date.now() - 3_600_000)
 
-/** Makes a self-signed authority named `<prefix>@<unix seconds>`, good for ten years. */
+/** Creates a self-signed CA named `<prefix>@<unix seconds>` that is valid for ten years. */
 export async function newAuthority(prefix: string): Promise<Authority> {
   const key = await newKey()
   const subject = `CN=${prefix}@${Math.floor(Date.now() / 1000)}`
@@ -55,14 +55,14 @@ export async function newAuthority(prefix: string): Promise<Authority> {
         true,
       ),
       new BasicConstraintsExtension(true, undefined, true),
-      // Go names a key by another hash than most, and OpenSSL looks for it by that name
+      // Go derives key IDs with an unusual hash, and OpenSSL looks up the issuer by that ID.
       new SubjectKeyIdentifierExtension(createHash('sha256').update(key.pem).digest('hex').slice(0, 40)),
     ],
   })
   return { certificate: pem(certificate), key, subject }
 }
 
-/** Reads an authority back from its two files. */
+/** Loads a CA from its certificate and key PEMs. */
 export async function readAuthority(certificate: string, keyPem: string): Promise<Authority> {
   return { certificate, key: await readKey(keyPem), subject: new X509Certificate(certificate).subject }
 }
@@ -70,7 +70,9 @@ export async function readAuthority(certificate: string, keyPem: string): Promis
 const keyIdOf = ({ certificate }: Authority): string =>
   new X509Certificate(certificate).getExtension(SubjectKeyIdentifierExtension)?.keyId ?? ''
 
-/** Signs a leaf for a year; the PEM holds the leaf and then the authority, as k3s's files do. */
+/**
+ * Signs a leaf certificate that is valid for a year. As in k3s, the PEM contains the leaf followed by the CA.
+ */
 export async function signLeaf(authority: Authority, leaf: Leaf, key: Key): Promise<string> {
   const organization = leaf.organization === undefined ? '' : `,O=${leaf.organization}`
   const names = (leaf.names ?? []).map((value) => ({

@@ -5,10 +5,10 @@ import type { World } from '../world.ts'
 import { type Authority, type Leaf, newAuthority, readAuthority, signLeaf } from './certificates.ts'
 import { newKey, readKey } from './keys.ts'
 
-/** The two authorities a running server signs with. */
+/** The two CAs that a running server signs with. */
 export type ClusterPki = { readonly server: Authority; readonly client: Authority }
 
-/** Authority files below `server/tls`, with the name their certificate carries: what the bootstrap data keeps. */
+/** The CA files in `server/tls` and their common names. These are stored in the bootstrap data. */
 export const AUTHORITIES: readonly (readonly [file: string, name: string])[] = [
   ['client-ca', 'k3s-client-ca'],
   ['server-ca', 'k3s-server-ca'],
@@ -56,8 +56,8 @@ const LEAVES: readonly Kept[] = [
 ]
 
 /**
- * What a member shows to clients and to its peers: servers and clients at once, with the node's name and
- * address.
+ * An etcd member's client-facing and peer certificates. Both are valid for server and client use, and include
+ * the node's name and address.
  */
 const etcdLeaves = (names: readonly string[]): Kept[] => [
   {
@@ -72,7 +72,7 @@ const etcdLeaves = (names: readonly string[]): Kept[] => [
   },
 ]
 
-/** The leaves below `server/tls` without their endings. */
+/** The leaf certificate paths in `server/tls`, without file extensions. */
 export const LEAF_FILES: readonly string[] = [...LEAVES, ...etcdLeaves([])].map(({ file }) => file)
 
 const KEYS_ONLY = [
@@ -103,7 +103,7 @@ async function ensureAuthority(world: World, file: string, name: string): Promis
 const validity = (days: number): string =>
   `${new Date(Date.now() + days * 86_400_000).toISOString().slice(0, 19).replace('T', ' ')} +0000 UTC`
 
-/** Whether a certificate of an earlier start is there and names every address that it has to. */
+/** True if an existing certificate covers every IP address that the leaf needs. */
 function holds(certificate: string | undefined, leaf: Leaf): boolean {
   if (certificate === undefined) return false
   const made = new X509Certificate(certificate)
@@ -123,10 +123,7 @@ async function ensureLeaf(world: World, kept: Kept, by: Authority): Promise<void
   )
 }
 
-/**
- * Makes what is missing below `server/tls`, keeps what is there, and returns the authorities that sign for
- * nodes and users.
- */
+/** Creates any missing files in `server/tls`, and returns the CAs that sign for nodes and users. */
 export async function ensurePki(world: World, nodeIp: string): Promise<ClusterPki> {
   const made = new Map<string, Authority>()
   for (const [file, name] of AUTHORITIES) made.set(file, await ensureAuthority(world, file, name))
@@ -145,8 +142,8 @@ export async function ensurePki(world: World, nodeIp: string): Promise<ClusterPk
 }
 
 /**
- * Signs with a key file of `server/tls` (shared by all nodes, as for agents that send no request of their
- * own): certificate, authority, key.
+ * Issues a certificate for a key in `server/tls` that all nodes share, as k3s does for agents that send no
+ * CSR. Returns the certificate, CA and key as one PEM.
  */
 export async function signShared(
   world: World,

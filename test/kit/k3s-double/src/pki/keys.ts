@@ -6,7 +6,7 @@ import {
   webcrypto,
 } from 'node:crypto'
 
-/** The one key kind k3s makes: ECDSA on P-256. */
+/** The only key type that k3s generates: ECDSA on P-256. */
 export const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as const
 
 /** A key for signing certificates, with its PEM (`EC PRIVATE KEY`). */
@@ -25,8 +25,6 @@ async function toKey(privateKey: KeyObject): Promise<Key> {
   return { pem, signing, publicKey }
 }
 
-/** Makes a new key. */
 export const newKey = (): Promise<Key> => toKey(generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey)
 
-/** Reads a key from PEM. */
 export const readKey = (pem: string): Promise<Key> => toKey(createPrivateKey(pem))

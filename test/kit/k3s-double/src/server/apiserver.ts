@@ -20,7 +20,7 @@ const CHECKS = [
 
 const PROBE_MS = 2000
 
-/** Whether the datastore answers a read soon: etcd without a quorum does not. */
+/** True if the datastore answers a read in time. etcd without a quorum doesn't. */
 const answers = (state: ServerState): Promise<boolean> => {
   const read = state.store.get('/registry/health').then(
     () => true,
@@ -42,7 +42,7 @@ async function probe(state: ServerState, call: Call): Promise<Reply | undefined>
   )
 }
 
-/** The version document of a release such as `v1.36.2+k3s1`. */
+/** Builds the `/version` response for a release such as `v1.36.2+k3s1`. */
 export function versionDocument(version: string): Readonly<Record<string, string>> {
   const [, major = '1', minor = ''] = /^v(\d+)\.(\d+)/.exec(version) ?? []
   return {
@@ -78,7 +78,7 @@ function discovery(path: string): Reply | undefined {
   return json(200, { kind: 'APIResourceList', groupVersion: version, resources: list })
 }
 
-/** A node may read and write its own Node and its own lease; an administrator anything. */
+/** A node may access its own Node and Lease, and an admin may access anything. */
 function mayTouch(identity: Identity, target: Target | undefined): boolean {
   if (inGroup(identity, 'system:masters')) return true
   if (identity.is !== 'user' || !inGroup(identity, 'system:nodes') || target === undefined) return false
@@ -103,7 +103,10 @@ const objectsReply = async (state: ServerState, target: Target, call: Call): Pro
   return reply
 }
 
-/** Answers what k3s hands to kube-apiserver: 503 before it is up, 401 without a client certificate. */
+/**
+ * Handles the requests that k3s forwards to kube-apiserver. Returns 503 until the API is up, and 401 without
+ * a client certificate.
+ */
 export async function answerApi(state: ServerState, call: Call, identity: Identity): Promise<Reply> {
   if (!state.phase.api) return supervisorFailure(503, 'apiserver not ready')
   if (identity.is !== 'user' || identity.by !== 'certificate') return failure(401, 'Unauthorized')

@@ -22,8 +22,7 @@ import { openSqliteStore } from './sqlite-store.ts'
 import type { Secrets } from './tokens.ts'
 
 /**
- * How a server begins: its datastore, its authorities, and whether it is the one that saves them for the
- * first time.
+ * A server's datastore and CAs after bootstrap. `fresh` is true if this server is the first to save the CAs.
  */
 export type Begun = {
   readonly store: Datastore
@@ -32,7 +31,7 @@ export type Begun = {
   readonly fresh: boolean
 }
 
-/** What is known before anything is opened. */
+/** The inputs that are known before a server opens its datastore. */
 export type Starting = {
   readonly world: World
   readonly options: Options
@@ -73,7 +72,7 @@ async function beginEtcd(
 
 const alone = (self: MemberSelf): string[] => [`${self.name}=${peerUrl(self.ip)}`]
 
-/** The first server of a cluster on etcd. */
+/** Starts the first server of an etcd cluster. */
 function beginCluster(from: Starting): Promise<Begun> {
   const { world } = from
   world.log('info', K3S_SAYS.creates)
@@ -85,7 +84,10 @@ function beginCluster(from: Starting): Promise<Begun> {
   return beginEtcd(from, make, true)
 }
 
-/** Fetches the authorities from another server. @throws Error in k3s's words */
+/**
+ * Fetches the CAs from another server.
+ * @throws Error with the k3s message
+ */
 async function fetchBootstrap(world: World, access: Access): Promise<void> {
   const answer = await send(access, { path: '/v1-k3s/server-bootstrap' })
   if (answer.status !== 200) throw new Error(messageOf(answer))
@@ -98,8 +100,8 @@ async function accessOf({ world, options, secrets }: Starting, url: string): Pro
 }
 
 /**
- * A further server: the authorities come from the one it is told of, and it becomes a learner of that one's
- * etcd.
+ * Starts an additional server, which fetches the CAs from the configured server and joins its etcd as a
+ * learner.
  */
 async function beginJoining(from: Starting, url: string): Promise<Begun> {
   const { world } = from
@@ -128,11 +130,14 @@ function reconcileOwn(world: World, secrets: Secrets): void {
   }
 }
 
-/** What a server that was a member needs first: from another server if one answers, else from its own data. */
+/**
+ * Restores an existing member's bootstrap data from another server if one responds, or else from its own
+ * data.
+ */
 async function reconcileAny(from: Starting, url: string): Promise<void> {
   const { world, secrets } = from
   world.log('info', 'Managed etcd cluster bootstrap already complete and initialized')
-  // Where the other one can't be asked, or has another authority than the token names, k3s says nothing of it.
+  // k3s logs nothing if the other server is unreachable or its CA doesn't match the token.
   const access = url === '' ? null : await accessOf(from, url).catch(() => null)
   const remote = access === null ? 'none' : await fetchBootstrap(world, access).catch(textOf)
   if (typeof remote === 'string') {
@@ -142,7 +147,7 @@ async function reconcileAny(from: Starting, url: string): Promise<void> {
   } else world.log('info', 'Successfully reconciled with remote datastore')
 }
 
-/** A member that was one before. */
+/** Starts a server that is already an etcd member. */
 async function beginAgain(from: Starting, url: string): Promise<Begun> {
   const { world } = from
   await reconcileAny(from, url)
@@ -175,7 +180,7 @@ const BEGIN: { readonly [B in Beginning]: (from: Starting, url: string) => Promi
   sqlite: beginSqlite,
 }
 
-/** Chooses the datastore as k3s does: by what is on the disk, then by the settings. */
+/** Chooses the datastore as k3s does: first by what is on disk, then by the settings. */
 export async function begin(from: Starting): Promise<Begun> {
   const { world, options } = from
   const url = (tokenFrom(options, '') ?? '') === '' ? '' : (options.one('server') ?? '')
@@ -188,6 +193,6 @@ export async function begin(from: Starting): Promise<Begun> {
   return BEGIN[how](from, url)
 }
 
-/** Whether a datastore of an earlier start is there. */
+/** True if an earlier start left a datastore. */
 export const hasDatastore = (world: World): boolean =>
   existsSync(`${world.paths.db}/state.db`) || existsSync(`${etcdFolder(world)}/member`)

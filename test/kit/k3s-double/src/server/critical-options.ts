@@ -5,7 +5,10 @@ import type { Options } from '../config/options.ts'
 import { Fatal } from '../log.ts'
 import type { World } from '../world.ts'
 
-/** The options that have to be the same on all servers: the name in `/v1-k3s/config`, and the flag. */
+/**
+ * The options that must match on all servers, with their name in `/v1-k3s/config`, their flag and their
+ * default.
+ */
 const CRITICAL: readonly (readonly [name: string, flag: string, otherwise: string | false])[] = [
   ['ClusterDomain', 'cluster-domain', 'cluster.local'],
   ['FlannelBackend', 'flannel-backend', 'vxlan'],
@@ -16,7 +19,7 @@ const CRITICAL: readonly (readonly [name: string, flag: string, otherwise: strin
   ['EmbeddedRegistry', 'embedded-registry', false],
 ]
 
-/** A server's own values, as `/v1-k3s/config` shows them. */
+/** Returns this server's critical options as `/v1-k3s/config` serves them. */
 export const criticalOptions = (options: Options): Record<string, string | boolean> => ({
   ...Object.fromEntries(
     CRITICAL.map(([name, flag, otherwise]) => [
@@ -31,8 +34,9 @@ const flagOf = (name: string): string =>
   CRITICAL.find(([known]) => known === name)?.[1] ?? 'disable-service-lb'
 
 /**
- * Compares a joining server's options with those of the server it joins. @throws Fatal where one differs;
- * where they cannot be read it only warns
+ * Compares a joining server's critical options with those of the server it joins. Only warns if they can't be
+ * read.
+ * @throws FatalError if an option differs
  */
 export async function checkCriticalOptions(world: World, options: Options, access: Access): Promise<void> {
   const answer = await send(access, { path: '/v1-k3s/config' }).catch(() => undefined)

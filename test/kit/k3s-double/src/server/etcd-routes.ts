@@ -5,7 +5,7 @@ import { infoText, listMembers, type Member } from '../etcd/members.ts'
 import type { EtcdServer } from '../etcd/server.ts'
 import type { ServerState } from './state.ts'
 
-/** A server that joins or starts again asks for the authorities, as the datastore has them. */
+/** Serves the bootstrap data from the datastore to a server that is joining or restarting. */
 export const serverBootstrap = async (state: ServerState, call: Call): Promise<Reply> => {
   const { etcd, store, secrets, world } = state
   if (etcd === undefined) return supervisorFailure(400, 'etcd disabled')
@@ -16,18 +16,17 @@ export const serverBootstrap = async (state: ServerState, call: Call): Promise<R
 
 const LOOPBACK: ReadonlySet<string> = new Set(['127.0.0.1', '::1', '::ffff:127.0.0.1'])
 
-/** Whether a request came over the server's own loopback. */
 export const isOwn = (call: Call): boolean => LOOPBACK.has(call.remote)
 
 const INFO_MS = 2000
 
-/** The member list as the quorum knows it, which 3.4 would also give without one. */
+/** Lists the members after a quorum read, because etcd 3.4 would also list them without a quorum. */
 const agreedMembers = async (etcd: EtcdServer): Promise<Member[]> => {
   await etcd.api.call('/v3/kv/range', { key: 'AA==' })
   return listMembers(etcd.api)
 }
 
-/** The answer of `/db/info`: the member list, or 500 where the quorum does not give it soon. */
+/** Handles `/db/info`: returns the member list, or 500 if the quorum doesn't answer in time. */
 export const dbInfo = async (etcd: EtcdServer): Promise<Reply> => {
   const late = wait(INFO_MS, new Error('context deadline exceeded'))
   const listed = await Promise.race([agreedMembers(etcd).catch((error: unknown) => error), late])

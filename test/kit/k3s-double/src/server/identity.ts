@@ -1,10 +1,10 @@
 import { timingSafeEqual } from 'node:crypto'
 import type { Call } from '../api/reply.ts'
 
-/** Who a request comes from. */
+/** The authenticated identity of a request. */
 export type Identity =
   | { readonly is: 'nobody' }
-  /** Credentials were shown and are wrong. */
+  /** The request had invalid credentials. */
   | { readonly is: 'rejected' }
   | {
       readonly is: 'user'
@@ -16,7 +16,7 @@ export type Identity =
 /** The subject of a client certificate that the client authority signed. */
 export type Subject = { readonly CN?: unknown; readonly O?: unknown }
 
-/** What `server:` and `node:` must show. */
+/** The secrets of the basic auth users `server` and `node`. */
 type Secrets = { readonly server: string; readonly agent: string }
 
 const same = (a: string, b: string): boolean => {
@@ -24,7 +24,7 @@ const same = (a: string, b: string): boolean => {
   return left.length === right.length && timingSafeEqual(left, right)
 }
 
-/** Identity from a client certificate first, then from basic credentials `server:<secret>` or `node:<secret>`. */
+/** Authenticates by client certificate first, then by basic auth (`server:<secret>` or `node:<secret>`). */
 export function identify(call: Call, subject: Subject | undefined, secrets: Secrets): Identity {
   return fromCertificate(subject) ?? fromHeader(call, secrets)
 }
@@ -50,6 +50,6 @@ function fromHeader(call: Call, secrets: Secrets): Identity {
   return { is: 'rejected' }
 }
 
-/** Whether somebody known belongs to one of the groups. */
+/** True if the identity is an authenticated user in one of the groups. */
 export const inGroup = (identity: Identity, ...groups: readonly string[]): boolean =>
   identity.is === 'user' && identity.groups.some((group) => groups.includes(group))

@@ -7,7 +7,7 @@ import type { World } from '../world.ts'
 
 const encoded = (text: string): string => Buffer.from(text).toString('base64')
 
-/** An administrator's kubeconfig in k3s's shape and key order. */
+/** Renders an admin kubeconfig with the same structure and key order as k3s. */
 export function renderKubeconfig(from: { url: string; ca: string; cert: string; key: string }): string {
   return `apiVersion: v1
 clusters:

@@ -6,7 +6,7 @@ import type { Call, Reply } from '../api/reply.ts'
 import { failure } from '../api/reply.ts'
 import type { Subject } from './identity.ts'
 
-/** Answers one request; `subject` is there when a client certificate of the client authority was shown. */
+/** Handles one request. `subject` is set if the client presented a certificate signed by the client CA. */
 export type Answer = (call: Call, subject: Subject | undefined) => Promise<Reply>
 
 const LIMIT = 3 * 1024 * 1024
@@ -44,7 +44,7 @@ async function serve(answer: Answer, request: IncomingMessage, response: ServerR
   response.end(reply.body)
 }
 
-/** Listens for TLS on a port of every address; client certificates are asked for, not required. */
+/** Listens for TLS on all addresses. Client certificates are requested but not required. */
 export async function listen(
   port: number,
   tls: { key: string; cert: string; clientCa: string },

@@ -31,7 +31,7 @@ const targetOf = (object: KubeObject): Target => {
     : { resource, name }
 }
 
-/** The pod of a workload, which is ready at once: there is no kubelet that would run it. */
+/** Creates a Deployment's pod as already ready, because no kubelet would run it. */
 const podOf = (object: KubeObject): readonly KubeObject[] =>
   object['kind'] === 'Deployment'
     ? [
@@ -53,7 +53,7 @@ const objectsIn = (text: string): readonly KubeObject[] =>
     return object === undefined ? [] : [object, ...podOf(object)]
   })
 
-/** What was made of a file before, and isn't in it any more. */
+/** Deletes the objects that a manifest file created earlier but no longer contains. */
 async function prune({ objects }: ServerState, addon: string, kept: readonly Target[]): Promise<void> {
   const isKept = (target: Target): boolean =>
     kept.some((one) => one.resource === target.resource && one.name === target.name)
@@ -107,8 +107,8 @@ async function deploy(state: ServerState, path: string, addon: string): Promise<
 }
 
 /**
- * Applies each file of `server/manifests` that has changed, and deletes what is no longer in it; a file that
- * is gone changes nothing. Folders below it, `.skip` and `--disable` are absent.
+ * Applies each changed file in `server/manifests` and prunes objects that were removed from it. Deleting a
+ * file changes nothing. Subdirectories, `.skip` files and `--disable` aren't supported.
  */
 export async function watchManifests(state: ServerState): Promise<void> {
   const { world } = state

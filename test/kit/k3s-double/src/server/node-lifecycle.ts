@@ -21,8 +21,8 @@ function freeCidr(nodes: readonly KubeObject[]): string {
 }
 
 /**
- * The Node with a pod range, and without the passing taints once it is Ready; undefined where nothing
- * changes.
+ * Returns the Node with a pod CIDR, and without transient taints once it is Ready. Returns undefined if
+ * nothing changes.
  */
 function settled(node: KubeObject, all: readonly KubeObject[]): KubeObject | undefined {
   const spec = part(node, 'spec')
@@ -36,7 +36,7 @@ function settled(node: KubeObject, all: readonly KubeObject[]): KubeObject | und
   }
 }
 
-/** Gives new Nodes their pod range and lifts the passing taints of Nodes that are Ready. */
+/** Assigns pod CIDRs to new Nodes and removes the transient taints from Ready ones. */
 async function settleNodes(state: ServerState, nodes: readonly KubeObject[]): Promise<void> {
   for (const node of nodes.filter((one) => settled(one, nodes) !== undefined)) {
     const all = await state.objects.list(place('nodes', ''))
@@ -70,7 +70,7 @@ const readyKnown = (node: KubeObject): boolean =>
     (one) => isJson(one) && one['type'] === 'Ready' && one['status'] !== 'Unknown',
   )
 
-/** The lease that was last seen of each Node, and when (by this process's clock). */
+/** Each Node's last observed lease renewal, and when this process saw it. */
 type Seen = Map<string, { readonly renew: string; readonly at: number }>
 
 async function watchLeases(state: ServerState, nodes: readonly KubeObject[], seen: Seen): Promise<void> {
@@ -93,8 +93,8 @@ async function watchLeases(state: ServerState, nodes: readonly KubeObject[], see
 }
 
 /**
- * Settles Nodes, and watches their leases: one that was not renewed for `graceMs` becomes Unknown. Counting
- * starts with this process, and anew where another server took the lead meanwhile.
+ * Initializes Nodes, and marks a Node Unknown if its lease isn't renewed for `graceMs`. The grace period
+ * restarts when this process starts or regains leadership.
  */
 export async function watchNodes(state: ServerState): Promise<void> {
   const seen: Seen = new Map()

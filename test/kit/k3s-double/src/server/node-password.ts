@@ -2,7 +2,7 @@ import { randomBytes, scryptSync, timingSafeEqual } from 'node:crypto'
 import { part } from '../api/kube-object.ts'
 import { place, type ServerState } from './state.ts'
 
-/** `$1:<salt hex>:15:8:1:<base64 of the key>`. */
+/** Hashes a node password with scrypt, in the k3s format `$1:<salt hex>:15:8:1:<base64 of the key>`. */
 export function hashPassword(password: string, salt = randomBytes(8)): string {
   const key = scryptSync(password, salt, 64, { N: 2 ** 15, r: 8, p: 1, maxmem: 64 * 1024 * 1024 })
   return `$1:${salt.toString('hex')}:15:8:1:${key.toString('base64').replace(/=+$/, '')}`
@@ -14,7 +14,10 @@ const matches = (hash: string, password: string): boolean => {
   return want.length === have.length && timingSafeEqual(want, have)
 }
 
-/** Checks a node's password against its secret `<node>.node-password.k3s`, or keeps it where there is none. */
+/**
+ * Verifies a node's password against the Secret `<node>.node-password.k3s`, or stores it if there is no such
+ * Secret.
+ */
 export async function ensureNodePassword(
   state: ServerState,
   node: string,

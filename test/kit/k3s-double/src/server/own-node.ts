@@ -28,7 +28,7 @@ export async function joinOwnCluster(state: ServerState): Promise<void> {
 const podsOf = (options: Options): boolean =>
   PACKAGED_ADD_ONS.some((name) => !options.all('disable').includes(name))
 
-/** Registers the server's own Node, and gives it its roles a moment after it is Ready. */
+/** Registers the server's own Node, and adds its role labels shortly after it is Ready. */
 export async function runOwnNode(state: ServerState): Promise<void> {
   const { world, options } = state
   const read = (name: string): string => readText(`${world.paths.agent}/${name}`) ?? ''

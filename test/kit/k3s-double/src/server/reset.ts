@@ -27,7 +27,7 @@ const DONE =
 
 const unix = (): number => Math.floor(Date.now() / 1000)
 
-/** What speaks against a reset before anything is opened. */
+/** Rejects invalid combinations of cluster reset flags before anything is opened. */
 export function refuseReset(options: Options): void {
   const isReset = options.on('cluster-reset')
   if (!isReset && (options.one('cluster-reset-restore-path') ?? '') !== '')
@@ -38,7 +38,10 @@ export function refuseReset(options: Options): void {
     )
 }
 
-/** What a snapshot holds; the data that were there are moved aside. @throws Fatal in k3s's words */
+/**
+ * Moves the existing etcd data away and returns the snapshot's entries.
+ * @throws FatalError with the k3s message
+ */
 function openSnapshot({ world, options }: Starting, path: string): StoredEntry[] {
   const hasToken = (options.one('token') ?? '') !== '' || existsSync(world.paths.token)
   if (!hasToken) throw new Fatal(noToken(world.paths.token))
@@ -56,7 +59,7 @@ function openSnapshot({ world, options }: Starting, path: string): StoredEntry[]
   }
 }
 
-/** The authorities come from the datastore; those on the disk are kept beside them. */
+/** Restores the CAs from the datastore, after moving those on disk to a backup directory. */
 function takeAuthorities({ world, secrets }: Starting, entries: readonly StoredEntry[] | undefined): void {
   const backup = `${world.paths.tls}-${unix()}`
   world.log('info', `Cluster reset: backing up certificates directory to ${backup}`)
@@ -69,9 +72,8 @@ function takeAuthorities({ world, secrets }: Starting, entries: readonly StoredE
 }
 
 /**
- * Makes a cluster of this member alone, out of its data or out of a snapshot, and ends with exit code 0. Of a
- * snapshot the newest value of each key is written to a new etcd, so that revisions begin anew, which in k3s
- * they do not.
+ * Resets etcd to a single-member cluster, from its own data or a snapshot, and exits with code 0. A
+ * snapshot's latest values are written to a new etcd, so revisions restart, unlike in real k3s.
  */
 export async function resetCluster(from: Starting): Promise<never> {
   const { world, options, nodeIp } = from

@@ -98,7 +98,7 @@ function hand(state: ServerState, secrets: Secrets): void {
   state.world.reached('kubeconfig-written')
 }
 
-/** Brings the member up, which takes as long as somebody promotes it. */
+/** Starts the etcd member. A learner waits here until it is promoted. */
 async function runEtcd(world: World, etcd: EtcdServer): Promise<void> {
   await etcd.up()
   const last = readLedger(world.paths.ledger).findLast(
@@ -108,7 +108,10 @@ async function runEtcd(world: World, etcd: EtcdServer): Promise<void> {
   world.log('info', 'ETCD server is now running')
 }
 
-/** With etcd the tokens and the kubeconfig are there before it is, on SQLite the datastore comes first. */
+/**
+ * With etcd, the tokens and kubeconfig are written before the datastore is up. With SQLite the datastore
+ * comes first.
+ */
 async function openDatastore(state: ServerState, secrets: Secrets, fresh: boolean): Promise<void> {
   if (state.etcd === undefined) {
     await save(state, fresh)
@@ -157,8 +160,8 @@ async function run(from: Starting, ready: () => void): Promise<void> {
 }
 
 /**
- * Runs a server from its first log line to READY; `ready` is called there, and the node goes on to register
- * and become Ready.
+ * Runs a server, and calls `ready` when it would signal READY. The Node registers and becomes Ready
+ * afterwards.
  */
 export async function runServer(world: World, options: Options, ready: () => void): Promise<void> {
   refuseReset(options)

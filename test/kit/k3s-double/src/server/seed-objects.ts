@@ -11,7 +11,7 @@ const CONFIG_MAPS: readonly (readonly [namespace: string, name: string])[] = [
   ['kube-system', 'kube-apiserver-legacy-service-account-token-tracking'],
 ]
 
-/** Makes the namespaces and config maps that every cluster has, where they are missing. */
+/** Creates the namespaces and ConfigMaps that every cluster has, if they are missing. */
 export async function seedObjects(state: ServerState): Promise<void> {
   const make = (target: Target, object: KubeObject) =>
     state.objects.change(target, (old) => (old === undefined ? object : undefined))

@@ -16,8 +16,8 @@ const FIXED = [
 ]
 
 /**
- * Signs the certificate of port 6443 for the fixed names, the node, its address and every `tls-san`; kept in
- * `dynamic-cert.json`.
+ * Issues the serving certificate of port 6443 for the default names, the node, its address and every
+ * `tls-san`, and saves it in `dynamic-cert.json`.
  */
 export async function makeServingCertificate(
   world: World,

@@ -4,7 +4,10 @@ import type { Datastore } from '../datastore/datastore.ts'
 import { openSqlite } from '../datastore/sqlite.ts'
 import { pause, type World } from '../world.ts'
 
-/** Opens `state.db` and the socket beside it; a damaged file is complained about once a second for ever. */
+/**
+ * Opens `state.db` and the kine socket. If the file is corrupt, logs an error and retries every second until
+ * the process stops.
+ */
 export async function openSqliteStore(world: World): Promise<Datastore> {
   for (;;) {
     try {

@@ -6,7 +6,7 @@ import type { EtcdServer } from '../etcd/server.ts'
 import type { ClusterPki } from '../pki/cluster-pki.ts'
 import type { World } from '../world.ts'
 
-/** A running server as its routes see it. */
+/** The state of a running server, as route handlers use it. */
 export type ServerState = {
   readonly world: World
   readonly options: Options
@@ -14,20 +14,17 @@ export type ServerState = {
   readonly objects: Objects
   readonly pki: ClusterPki
   readonly nodeIp: string
-  /** Bare secrets: what `server:` and `node:` must show. */
+  /** The secrets of the basic auth users `server` and `node`. */
   readonly secrets: { readonly server: string; readonly agent: string }
-  /** Its member; undefined on SQLite. */
+  /** The local etcd member, or undefined on SQLite. */
   readonly etcd: EtcdServer | undefined
-  /**
-   * Whether this server is the one that looks after the Nodes: on SQLite always, on etcd where its member
-   * leads.
-   */
+  /** Whether this server runs the Node controller: always on SQLite, and only as the leader on etcd. */
   readonly leads: () => Promise<boolean>
-  /** How far the start is: the supervisor answers from the first moment, the core and the API later. */
+  /** Startup progress. The supervisor responds immediately, while the core and the API become ready later. */
   readonly phase: { api: boolean; core: boolean }
 }
 
-/** The place of a cluster-wide or namespaced object. */
+/** Builds the API target of a cluster-scoped or namespaced object. */
 export function place(resourceName: string, name: string, namespace?: string): Target {
   const resource = RESOURCES.find((known) => known.name === resourceName)
   if (resource === undefined) throw new Error(`no such resource: ${resourceName}`)

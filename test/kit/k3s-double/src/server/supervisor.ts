@@ -21,8 +21,8 @@ const header = (call: Call, name: string): string => {
 }
 
 /**
- * The node that asks, or the refusal: 400 without a name, 401 for a certificate of a deleted node, 403 for a
- * wrong password.
+ * Returns the requesting node's name, or an error response: 400 without a name, 401 for a deleted node's
+ * certificate, and 403 for a wrong password.
  */
 async function checkNode(state: ServerState, call: Call, identity: Identity): Promise<string | Reply> {
   const [node, password] = [header(call, 'k3s-node-name').toLowerCase(), header(call, 'k3s-node-password')]
@@ -47,8 +47,8 @@ async function checkIdentity(
 }
 
 /**
- * Before the core is up a server knows only its own node's password, from its own file; the secret is made
- * afterwards.
+ * Until the core is up, a server can only verify its own node's password, from the local file. The Secret is
+ * created later.
  */
 async function checkPassword(state: ServerState, node: string, password: string): Promise<string | Reply> {
   const right = state.phase.core
@@ -99,7 +99,7 @@ const file =
   (state) =>
     text(200, readText(`${state.world.paths.tls}/${name}`) ?? '')
 
-/** The add-ons that bring pods unless `disable` names them. */
+/** The packaged add-ons that create pods unless they are listed in `disable`. */
 export const PACKAGED_ADD_ONS = [
   'coredns',
   'local-storage',
@@ -122,7 +122,7 @@ const config: Route = (state) =>
 const readyz: Route = (state) =>
   state.phase.core ? text(200, 'ok') : supervisorFailure(503, 'runtime core not ready')
 
-/** This server first, then every other one that has the role. */
+/** Lists this server first, then all other control-plane nodes. */
 const apiServers: Route = async (state) => {
   const nodes =
     state.phase.core && state.etcd !== undefined ? await state.objects.list(place('nodes', '')) : []
@@ -153,8 +153,7 @@ const AGENT_ROUTES: Readonly<Record<string, Route>> = {
 }
 
 /**
- * From now on the datastore opens with the new token; this server goes on to take the old one until it
- * restarts.
+ * Re-encrypts the datastore with the new token. This server still accepts the old token until it restarts.
  */
 const rotateToken: Route = async (state, call) => {
   const { newToken }: { newToken?: unknown } = JSON.parse(call.body) as object
@@ -168,7 +167,7 @@ const rotateToken: Route = async (state, call) => {
   return text(200, '')
 }
 
-/** Takes new authorities for all servers, if the present ones have signed them; this one goes on with its own. */
+/** Stores new CAs for all servers if the current CAs signed them. This server keeps using the old ones. */
 const replaceAuthorities: Route = async (state, call) => {
   const files = JSON.parse(call.body) as Readonly<Record<string, string>>
   const [next, ...chain] = certificatesIn(files['server-ca.crt'] ?? '')
@@ -192,7 +191,7 @@ const SERVER_ROUTES: Readonly<Record<string, Route>> = {
   '/v1-k3s/cert/cacerts': replaceAuthorities,
 }
 
-/** On SQLite these refuse everybody alike, with or without credentials. */
+/** On SQLite these routes fail the same way with or without credentials. */
 async function answerEtcd(state: ServerState, call: Call, identity: Identity): Promise<Reply> {
   const { etcd } = state
   if (etcd === undefined) return supervisorFailure(400, 'etcd datastore disabled')
@@ -228,8 +227,8 @@ function refuse(identity: Identity, groups: readonly string[]): Reply | undefine
 }
 
 /**
- * Answers k3s's own routes (`/ping`, `/cacerts`, `/v1-k3s/…`, `/db/…`); undefined for what belongs to the API
- * server.
+ * Handles the k3s supervisor routes (`/ping`, `/cacerts`, `/v1-k3s/…`, `/db/…`). Returns undefined for API
+ * server paths.
  */
 export async function answerSupervisor(
   state: ServerState,

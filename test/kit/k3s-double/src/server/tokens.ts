@@ -6,8 +6,8 @@ import { linkTo, readText, writeWhole } from '../files.ts'
 import type { World } from '../world.ts'
 
 /**
- * The bare secrets of a server; `given` says whether the server's own came from the configuration or from an
- * earlier start.
+ * A server's token secrets. `given` is true if the server token came from the configuration or an earlier
+ * start, rather than being generated.
  */
 export type Secrets = {
   readonly server: string
@@ -16,7 +16,10 @@ export type Secrets = {
   readonly ownAgent: boolean
 }
 
-/** Reads the tokens of the configuration, then `server/token`, and makes a server token where there is none. */
+/**
+ * Reads the tokens from the configuration, then from `server/token`. Generates a server token if there is
+ * none.
+ */
 export function readSecrets(world: World, options: Options): Secrets {
   const configured = tokenFrom(options, '') ?? readText(world.paths.token)?.trim()
   const server =
@@ -33,7 +36,7 @@ export function readSecrets(world: World, options: Options): Secrets {
   }
 }
 
-/** Writes k3s's list of users, where its tokens have changed. */
+/** Writes `cred/passwd`, the k3s user list, if its tokens changed. */
 export function writeList(world: World, { agent, server }: Secrets): void {
   const file = `${world.paths.server}/cred/passwd`
   const list = `${agent},node,node,k3s:agent\n${server},server,server,k3s:server\n`
@@ -44,8 +47,8 @@ const isLink = (file: string): boolean =>
   lstatSync(file, { throwIfNoEntry: false })?.isSymbolicLink() ?? false
 
 /**
- * Writes `server/token`, the `node-token` link, and `agent-token` (a file of its own only with a token of its
- * own).
+ * Writes `server/token`, the `node-token` symlink, and `agent-token`, which is a symlink unless agents have a
+ * separate token.
  */
 export function writeTokens(world: World, secrets: Secrets, from: { ca: string; ip: string }): void {
   const caHash = caHashOf(from.ca)
