@@ -33,7 +33,7 @@ const SERIES = [
 ]
 
 it.runIf(hasApt)(
-  'Prometheus fires each alert when its cause is there, and has a figure for each panel',
+  'Prometheus fires each alert when its condition holds, and returns a value for each panel',
   () => {
     const folder = mkdtempSync(join(tmpdir(), 'drover-rules-'))
     onTestFinished(() => rmSync(folder, { recursive: true }))

@@ -36,7 +36,7 @@ const BOARDS = {
   cluster: JSON.stringify({ templating: {}, annotations: {}, ...boardOf('home') }),
 }
 
-describe.runIf(spawnSync('go', ['version']).status === 0)("Grafana's schema (it needs go)", () => {
+describe.runIf(spawnSync('go', ['version']).status === 0)('Grafana dashboard schema (requires Go)', () => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-boards-'))
   const read = (input: string): string => spawnSync(join(folder, 'read'), { input, encoding: 'utf8' }).stdout
 
@@ -48,7 +48,7 @@ describe.runIf(spawnSync('go', ['version']).status === 0)("Grafana's schema (it 
   })
   afterAll(() => rmSync(folder, { recursive: true }))
 
-  it.each(Object.entries(BOARDS))('takes the board of the %s, and none with a wrong field', (_, text) => {
+  it.each(Object.entries(BOARDS))('accepts the %s dashboard and rejects an unknown field', (_, text) => {
     const { panels } = JSON.parse(text) as { panels: unknown[] }
     expect(read(text)).toBe(`${String(panels.length)} panels`)
     expect(read(text.replace('"gridPos"', '"gridPosition"'))).toContain('gridPosition')

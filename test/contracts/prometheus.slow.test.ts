@@ -53,13 +53,13 @@ const scrape = async (site: PageSite) => {
   }
 }
 
-it('board and rules only name metrics that there are', () => {
+it('the dashboard and alert rules only reference metrics that exist', () => {
   const named = `${BOARD}${readFileSync(RULES, 'utf8')}`.match(/drover_\w+/g) ?? []
   expect([named.length > 20, named.filter((name) => !Object.hasOwn(GAUGES, name))]).toEqual([true, []])
 })
 
 it.runIf(hasApt)(
-  'Prometheus takes metrics and rules, answers the panels, and notices a dead server',
+  'Prometheus accepts the metrics and rules, answers the panel queries, and alerts on a dead server',
   async () => {
     const site = await PageSite.open(Date.now())
     onTestFinished(() => site.close())

@@ -8,7 +8,7 @@ const folder = import.meta.dirname
 const isUpdate = process.env['DROVER_UPDATE_SCENARIOS'] === '1'
 
 describe('scenarios', () => {
-  it.each(readdirSync(folder).filter((name) => name.endsWith('.txt')))('%s tells what happens', (name) => {
+  it.each(readdirSync(folder).filter((name) => name.endsWith('.txt')))('%s matches its recorded output', (name) => {
     const path = join(folder, name)
     const told = readFileSync(path, 'utf8')
     const happened = runScenario(told)
@@ -16,7 +16,7 @@ describe('scenarios', () => {
     expect(happened).toBe(isUpdate ? happened : told)
   })
 
-  it('has a scenario for each command', () => {
+  it('every scenario command is used by at least one scenario', () => {
     const told = readdirSync(folder)
       .filter((name) => name.endsWith('.txt'))
       .map((name) => readFileSync(join(folder, name), 'utf8'))

@@ -106,7 +106,7 @@ const silentLosses = (input: PlanInput, intended: Intended, next: Intended): rea
   return Object.entries(intended).flatMap(([flag, values]) => (isFine(flag, values) ? [] : [flag]))
 }
 
-it('every generated setting has its effect after adoption, or the plan names the loss', async () => {
+it('every generated setting survives adoption, or the plan warns that it is lost', async () => {
   for (let seed = 1; seed <= SEEDS; seed += 1) {
     const random = randomFrom(seed)
     const [server, agent] = [generateInstallation(random, 'server'), generateInstallation(random, 'agent')]

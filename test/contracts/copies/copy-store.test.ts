@@ -28,7 +28,7 @@ async function* broken(text: string): AsyncGenerator<Uint8Array> {
   throw new Error('the line is dead')
 }
 
-describe.each(STORES)('copies in %s', (_what, create) => {
+describe.each(STORES)('BackupStore in %s', (_what, create) => {
   const world = {} as { store: CopyStore; folder: string }
   beforeEach(() => {
     world.folder = mkdtempSync(join(tmpdir(), 'drover-copies-'))
@@ -49,7 +49,7 @@ describe.each(STORES)('copies in %s', (_what, create) => {
     await world.store.keep(snapshot)
   }
 
-  it('are none at first', async () => {
+  it('starts empty', async () => {
     const { store } = world
     expect([await store.list(), await store.begun(SNAPSHOT), await store.clear(Date.now())]).toEqual([
       [],
@@ -62,7 +62,7 @@ describe.each(STORES)('copies in %s', (_what, create) => {
     await store.remove(SNAPSHOT, 'begun')
   })
 
-  it('grow from their front, also again from an earlier place', async () => {
+  it('appends to a partial upload, and can resume from an earlier offset', async () => {
     const { store } = world
     expect(await store.append(SNAPSHOT, 0, body('01', '23'))).toBe(4)
     expect(await store.begun(SNAPSHOT)).toBe(4)
@@ -71,14 +71,14 @@ describe.each(STORES)('copies in %s', (_what, create) => {
     expect(await store.list()).toEqual([])
   })
 
-  it('keep what came before their body broke off, and say why it did', async () => {
+  it('retains the bytes received before an upload broke off, and rethrows the error', async () => {
     const { store } = world
     await expect(store.append(SNAPSHOT, 0, broken('0123'))).rejects.toThrow('the line is dead')
     expect(await store.append(SNAPSHOT, await store.begun(SNAPSHOT), body('4567'))).toBe(8)
     expect(await textOf(SNAPSHOT, 'begun')).toBe('01234567')
   })
 
-  it('are whole once they are kept, and known by their heads', async () => {
+  it('lists a backup once it is finalized, identifying it by its header', async () => {
     const { store } = world
     const before = Date.now() - 1000
     await keep(SNAPSHOT, `${HEAD}sealed`)
@@ -89,7 +89,7 @@ describe.each(STORES)('copies in %s', (_what, create) => {
     expect(await textOf(SNAPSHOT, 'whole')).toBe(`${HEAD}sealed`)
   })
 
-  it('of two contents begin beside each other; the one that is kept last has the name', async () => {
+  it('allows concurrent uploads with the same name, and the one finalized last wins', async () => {
     const { store } = world
     await store.append(SNAPSHOT, 0, body('one'))
     await store.append(AGAIN, 0, body('other'))
@@ -100,7 +100,7 @@ describe.each(STORES)('copies in %s', (_what, create) => {
     expect(await textOf(AGAIN, 'whole')).toBe('other')
   })
 
-  it('of two clusters with one name are apart, and are listed with their UIDs', async () => {
+  it('separates backups of two clusters with the same name, and lists their UIDs', async () => {
     const { store } = world
     const [first, second] = [
       { ...SNAPSHOT, uid: 'home.first' },
@@ -117,7 +117,7 @@ describe.each(STORES)('copies in %s', (_what, create) => {
     expect(await textOf(first, 'whole')).toBe(`${HEAD}one`)
   })
 
-  it('without a UID get the one that is assigned to them, also when that is repeated', async () => {
+  it('assigns a UID to backups that have none, idempotently', async () => {
     const { store } = world
     const other = { ...SNAPSHOT, name: 'other' }
     for (const one of [SNAPSHOT, other]) await keep(one, Buffer.from(copyHead(one)).toString())
@@ -131,7 +131,7 @@ describe.each(STORES)('copies in %s', (_what, create) => {
     expect(listed.toSorted((a, b) => a.name.localeCompare(b.name))).toEqual(copies)
   })
 
-  it('are gone when they are removed, each stage for itself', async () => {
+  it('removes partial and complete backups independently', async () => {
     const { store } = world
     await keep(SNAPSHOT, HEAD)
     await store.append(SNAPSHOT, 0, body('anew'))
@@ -141,7 +141,7 @@ describe.each(STORES)('copies in %s', (_what, create) => {
     expect(await store.list()).toEqual([])
   })
 
-  it('that nothing has come to for a week are cleared away; whole ones stay', async () => {
+  it('deletes partial uploads that were idle for a week, and retains complete backups', async () => {
     const { store } = world
     await keep(SNAPSHOT, HEAD)
     await store.append(AGAIN, 0, body('half'))

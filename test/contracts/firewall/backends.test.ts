@@ -16,7 +16,7 @@ const fresh = (): string => {
   return root
 }
 
-describe.each(BACKENDS.map((backend) => [backend.name, backend] as const))('%s', (_name, backend) => {
+describe.each(BACKENDS.map((backend) => [backend.name, backend] as const))('firewall backend %s', (_name, backend) => {
   /** Creates a host with these rules committed. */
   const keeping = async (ruleset: Ruleset): Promise<string> => {
     const root = fresh()
@@ -38,11 +38,11 @@ describe.each(BACKENDS.map((backend) => [backend.name, backend] as const))('%s',
     return { active: of, staged: null, kept: of }
   }
 
-  it('finds nothing on a fresh host', async () => {
+  it('reads no rules on a fresh host', async () => {
     expect(await digests(fresh())).toEqual(all(null))
   })
 
-  it('reads back what is staged, and staging it again changes nothing of it', async () => {
+  it('reads back staged rules, and staging is idempotent', async () => {
     const root = fresh()
     for (let time = 0; time < 2; time += 1) {
       await backend.stage(hostOf(root), { ruleset: RULES, windowMs: 5_000 })
@@ -51,7 +51,7 @@ describe.each(BACKENDS.map((backend) => [backend.name, backend] as const))('%s',
   })
 
   it.each(['kernel', 'timer'] as const)(
-    'goes back by the %s alone: to nothing, and to what is kept',
+    'the %s alone rolls staged rules back to the committed rules, or to none',
     async (by) => {
       const root = fresh()
       await backend.stage(hostOf(root), { ruleset: RULES, windowMs: 5_000 })
@@ -65,7 +65,7 @@ describe.each(BACKENDS.map((backend) => [backend.name, backend] as const))('%s',
     },
   )
 
-  it('keeps what is committed over the end of its time and over a power cut', async () => {
+  it('committed rules survive the end of the trial window and a power cut', async () => {
     const root = await keeping(RULES)
     passWindow(root, 'kernel')
     passWindow(root, 'timer')
@@ -74,7 +74,7 @@ describe.each(BACKENDS.map((backend) => [backend.name, backend] as const))('%s',
     expect(await digests(root)).toEqual(all(RULES))
   })
 
-  it('a later stage replaces an earlier one, and a commit leaves one set of rules', async () => {
+  it('staging again replaces the staged rules, and a commit leaves one ruleset', async () => {
     const root = await keeping(RULES)
     await backend.stage(hostOf(root), { ruleset: { ...RULES, admins: [] }, windowMs: 5_000 })
     await backend.stage(hostOf(root), { ruleset: OTHERS, windowMs: 5_000 })
@@ -83,7 +83,7 @@ describe.each(BACKENDS.map((backend) => [backend.name, backend] as const))('%s',
     expect((await backend.read(hostOf(root))).generations).toHaveLength(1)
   })
 
-  it('changes members in force and on disk', async () => {
+  it('updates member addresses in both the active and the persisted rules', async () => {
     const root = await keeping(RULES)
     const members = { nodes: ['10.0.0.11', 'fd00::7'], servers: [] }
     await backend.setMembers(hostOf(root), members)
@@ -91,14 +91,14 @@ describe.each(BACKENDS.map((backend) => [backend.name, backend] as const))('%s',
     expect(await digests(root)).toEqual(all({ ...RULES, ...members }))
   })
 
-  it('puts what is kept back after a foreign flush', async () => {
+  it('restores the committed rules after another program flushes them', async () => {
     const root = await keeping(RULES)
     flushRules(root)
     await backend.restore(hostOf(root))
     expect(await digests(root)).toEqual(all(RULES))
   })
 
-  it('leaves no trace', async () => {
+  it('removal leaves no firewall files or rules behind', async () => {
     const root = fresh()
     const before = pictureOf(root, true)
     await backend.stage(hostOf(root), { ruleset: RULES, windowMs: 5_000 })

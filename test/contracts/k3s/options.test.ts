@@ -50,12 +50,12 @@ const flagsOf = (binary: string): Flags => {
 const kindOf = (type: string): string => (type === 'int' || type === 'string' ? 'value' : type)
 const offered = Object.entries(optionTable(VERSION))
 
-describe(`the options of a spec against the flags of k3s ${VERSION}`, () => {
-  it.each(offered)('%s has the roles and the kind of the flag', (name, option) => {
+describe(`spec options compared with the flags of k3s ${VERSION}`, () => {
+  it.each(offered)('option %s has the same roles and type as the k3s flag', (name, option) => {
     expect({ on: option.on, kind: kindOf(option.type) }).toEqual(written.get(name))
   })
 
-  it('every other flag is refused with a reason', () => {
+  it('every k3s flag that is not a spec option is refused with a reason', () => {
     const silent = [...written.keys()].filter(
       (name) => findOption(name, VERSION) === undefined && refusedBecause(name) === undefined,
     )
@@ -63,7 +63,7 @@ describe(`the options of a spec against the flags of k3s ${VERSION}`, () => {
   })
 
   it.skipIf((process.env['K3S_BIN'] ?? '') === '')(
-    'the list of flags is what the k3s that K3S_BIN names prints',
+    'the flag fixture matches the help output of the binary in K3S_BIN',
     () => {
       expect(Object.fromEntries(flagsOf(process.env['K3S_BIN'] ?? ''))).toEqual(Object.fromEntries(written))
     },

@@ -68,10 +68,10 @@ const joinRogue = async (ca?: string): Promise<readonly string[]> => {
   return rogue.heard
 }
 
-it('whoever answers in the place of the first server gets no token', async () => {
+it('a joining server sends no token to an impostor of the first server', async () => {
   expect(await joinRogue('a'.repeat(64))).toEqual(['/cacerts'])
 })
 
-it('without a CA it would get the token that opens the whole cluster', async () => {
+it('without a pinned CA hash, a joining server would send the server token to an impostor', async () => {
   expect(await joinRogue()).toEqual(['/cacerts', '/v1-k3s/server-bootstrap server:the-server-token'])
 })

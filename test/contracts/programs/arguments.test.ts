@@ -85,21 +85,21 @@ const WRONG: readonly (readonly [Case['program'], string])[] = [
   ['children.cjs', 'inventory --nonsense'],
 ]
 
-describe('a program changes nothing', () => {
-  it('that is there', () => expect(Object.keys(filesOf()).length).toBeGreaterThan(5))
+describe('--help and invalid arguments have no side effects', () => {
+  it('the data directory has files to compare', () => expect(Object.keys(filesOf()).length).toBeGreaterThan(5))
 
   it.each([
     ...help('drover-coordinator', ['serve', 'install', 'init', 'recover', 'backup', 'restore', 'promote']),
     ...help('agent.cjs', ['run']),
     ...help('children.cjs', ['run-step', 'due', 'inventory']),
-  ])('where it is asked for help: $program $args', async ({ program, args }) => {
+  ])('$program $args prints help and changes no files', async ({ program, args }) => {
     const before = filesOf()
     const { code, out, err } = await PROGRAMS[program](args)
     expect([code, out === '', err]).toEqual([0, false, ''])
     expect(filesOf()).toEqual(before)
   })
 
-  it.each(WRONG)('where it does not know what is typed: %s %s', async (program, line) => {
+  it.each(WRONG)('%s %s fails with a usage error and changes no files', async (program, line) => {
     const before = filesOf()
     const { code, out, err } = await PROGRAMS[program](line.split(' '))
     expect([code === 0, out, err === '']).toEqual([false, '', false])
@@ -113,9 +113,9 @@ describe('a program changes nothing', () => {
     const firsts = first === undefined ? [[]] : (first.argChoices ?? ['x']).map((word) => [word])
     return firsts.map((words) => ({ command, line: [command.name(), ...words, ...more.map(() => 'x')] }))
   })
-  it('that drover has, whatever it is about', () => expect(lines.length).toBeGreaterThan(35))
+  it('the generated command lines cover the drover subcommands', () => expect(lines.length).toBeGreaterThan(35))
   it.each(lines.map(({ command, line }) => ({ name: line.join(' '), command, line })))(
-    'drover $name',
+    'drover $name sends no request for --help, an unknown flag or a repeated flag',
     async ({ command, line }) => {
       const values = command.options.filter(
         ({ required, defaultValue }) => required && !Array.isArray(defaultValue),

@@ -67,7 +67,7 @@ describe.each([
   ['install.sh', () => held.agent, GOOD],
   ['install-coordinator.sh', () => join(deploy, 'install-coordinator.sh'), []],
 ])('%s', (name, script, good) => {
-  it('does nothing where it is asked for help, after other arguments too', () => {
+  it('prints help without calling sudo, even when --help follows other arguments', () => {
     for (const args of [['--help'], ['-h'], [...good, '--help'], ['--uninstall', '--help']])
       expect(run(script(), args)).toMatchObject({
         code: 0,
@@ -77,7 +77,7 @@ describe.each([
       })
   })
 
-  it('does nothing with an argument that it does not know', () => {
+  it('rejects an unknown argument without calling sudo', () => {
     for (const args of [['--nonsense'], [...good, '--nonsense'], ['--uninstall', 'word'], [...good, '']])
       expect(run(script(), args)).toMatchObject({
         code: 2,
@@ -89,7 +89,7 @@ describe.each([
 })
 
 describe('install.sh', () => {
-  it('takes a value only once, but any number of addresses', () => {
+  it('rejects repeated flags, except --url', () => {
     for (const flag of ['--key', '--pin', '--proxies']) {
       const value = flag === '--key' ? KEY : held.agent
       expect(run(held.agent, [...GOOD.slice(0, 2), flag, value, flag, value])).toMatchObject({
@@ -101,7 +101,7 @@ describe('install.sh', () => {
     expect(run(held.agent, [...GOOD, '--url', 'https://10.0.0.12:8443']).sudo).toContain('10.0.0.12')
   })
 
-  it('takes proxies along to root, but not where others can read them, and leaves nothing behind', () => {
+  it('passes proxy settings to root without exposing them on the command line, and removes the temporary file', () => {
     const env = {
       HTTPS_PROXY: 'http://b',
       https_proxy: 'http://anna:se cret@proxy.example:3128',
@@ -115,7 +115,7 @@ describe('install.sh', () => {
     expect(readdirSync(held.folder).toSorted()).toEqual(['env', 'install.sh', 'proxies', 'sudo', 'tools'])
   })
 
-  it('needs no file without proxies, or with a file of its own', () => {
+  it('creates no temporary file when there are no proxies or --proxies is given', () => {
     expect(run(held.agent, GOOD).sudo).toBe(`-- sh ${held.agent} ${GOOD.join(' ')}`)
     const own = join(held.folder, 'own')
     writeFileSync(own, 'export HTTPS_PROXY="http://proxy.example:3128"\n# mine\nno_proxy=10.0.0.0/8')

@@ -22,18 +22,18 @@ const HOSTS = [
   { version: '3312bca9', archive: 'four.tar.gz', orders: 10, schedules: 0 },
 ] as const
 
-it('every released version has the data of a server and of an agent', () => {
+it('every release has fixtures for a server and an agent', () => {
   expect(HOSTS.map(({ version }) => version)).toEqual(VERSIONS.flatMap((version) => [version, version]))
 })
 
 describe.each(HOSTS)(
-  'what the agent of $version stored ($archive)',
+  'state written by the agent of release $version ($archive)',
   ({ version, archive, orders, schedules }) => {
     const root = unpack(version, archive)
     const state = join(root, 'var/lib/drover')
     afterAll(() => rmSync(root, { recursive: true, force: true }))
 
-    it('lets it go on as the host that it is, with its coordinator', async () => {
+    it("the current agent loads the host's identity, enrolment and coordinator address", async () => {
       const { coordinator } = readConfig(join(root, 'etc/drover/agent.json'))
       const store = openLinkStore({
         record: join(state, 'enrolment.json'),
@@ -46,7 +46,7 @@ describe.each(HOSTS)(
       expect(boot.count).toBeGreaterThan(1)
     })
 
-    it('knows every order and how it ended', () => {
+    it('the current agent reads every journaled order and its result', () => {
       const entries = openOrderBook(join(state, 'journal')).all()
       expect(entries.filter(({ corrupt }) => corrupt !== null)).toEqual([])
       expect(entries.map((entry) => endReport(entry)?.state)).toEqual(
@@ -54,7 +54,7 @@ describe.each(HOSTS)(
       )
     })
 
-    it('keeps its fences, its journal head and its schedules', async () => {
+    it('the current agent reads the fences, journal head and schedules', async () => {
       const host = hostOf(root)
       const [fences, head, file] = [await readFences(host), await readHead(host), await readSchedules(host)]
       expect(fences.epoch).toBeGreaterThan(0)

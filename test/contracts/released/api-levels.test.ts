@@ -47,13 +47,13 @@ describe.each(RELEASES)('an installation that was upgraded from $commit', ({ com
   })
   afterAll(() => held.coordinator.stop().finally(() => rmSync(held.root, { recursive: true, force: true })))
 
-  it(`has the default API level ${String(level)}, and agents of that capability`, async () => {
+  it(`defaults to API level ${String(level)}, and its agents have that capability level`, async () => {
     expect((await get('/api/v1/api-level')).json).toEqual({ newest: 3, default: level, tokens: [] })
     const hosts = [...held.coordinator.context.world.hosts.values()].filter(({ state }) => state === 'active')
     expect(new Set(hosts.map(({ capability }) => capability))).toEqual(new Set([level]))
   })
 
-  it.each(RELEASES)('answers at level $level as the openapi.json of $commit describes', async (client) => {
+  it.each(RELEASES)('responses at API level $level match the openapi.json of $commit', async (client) => {
     const { world } = held.coordinator.context
     const run = world.runs.get('home')
     const host = [...world.hosts.values()].find(({ state }) => state === 'active')?.name ?? ''
@@ -78,7 +78,7 @@ describe.each(RELEASES)('an installation that was upgraded from $commit', ({ com
   })
 })
 
-describe.each(RELEASES)('a client of $commit on a new installation', ({ level, api }) => {
+describe.each(RELEASES)('a client from release $commit against a new installation', ({ level, api }) => {
   const world = useSite()
   const headers = { 'drover-api-level': String(level) }
   const post = (path: string, body?: object): ReturnType<typeof call> =>
@@ -113,7 +113,7 @@ describe.each(RELEASES)('a client of $commit on a new installation', ({ level, a
     expect(events.at(-1)).toContain('admin-person set the default API level to 3')
   })
 
-  it.runIf(level === 2)('can read the changes of the live state', async () => {
+  it.runIf(level === 2)('can read the overview change stream', async () => {
     const { json } = await call(world.coordinator, 'GET /api/v1/live', { token: world.admin, headers })
     const stream = await follow(`/api/v1/live/changes?after=${String(json['seq'])}`)
     await world.begin()

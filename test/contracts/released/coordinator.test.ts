@@ -31,8 +31,8 @@ const BACKUPS: Readonly<Record<string, readonly string[]>> = {
   '3312bca9': ['manual-un34tfcejxp5gflv asked'],
 }
 
-describe.each(VERSIONS)('what the coordinator of %s stored', (version) => {
-  it('opens whole: each route answers as it did then', async () => {
+describe.each(VERSIONS)('data directory written by the coordinator of release %s', (version) => {
+  it('opens, and every route returns the response recorded from that release', async () => {
     const { at, answers } = JSON.parse(
       readFileSync(join(RELEASED, version, 'answers.json'), 'utf8'),
     ) as Answers
@@ -49,7 +49,7 @@ describe.each(VERSIONS)('what the coordinator of %s stored', (version) => {
     await coordinator.stop()
   })
 
-  it('keeps its backups: each is known by the host that sent it, and opens', async () => {
+  it('every backup is attributed to the host that uploaded it and can be decrypted', async () => {
     const root = join(opened(version, 'coordinator-home.tar.gz'), 'coordinator')
     const coordinator = await startTestCoordinator({ root })
     const { context } = coordinator
@@ -69,10 +69,10 @@ describe.each(VERSIONS)('what the coordinator of %s stored', (version) => {
   })
 })
 
-describe('what only the coordinator of 0d90f54 stored', () => {
+describe('data directory of release 0d90f54 only', () => {
   const version = '0d90f54'
 
-  it('leaves the backups as that release needs them for 30 days, then gives each a key of its own', async () => {
+  it('leaves backups readable by that release for 30 days, then re-encrypts each with its own key', async () => {
     const root = join(opened(version, 'coordinator-home.tar.gz'), 'coordinator')
     const folder = join(root, 'snapshots/home')
     const digests = (): string[] =>
@@ -97,14 +97,14 @@ describe('what only the coordinator of 0d90f54 stored', () => {
     await coordinator.stop()
   })
 
-  it('keeps its keys: its hosts have Drover agents that could not follow to new ones, and are named', async () => {
+  it('refuses key rotation and names the hosts whose Drover agents are too old to follow it', async () => {
     const home = homeAt(join(opened(version, 'coordinator-home.tar.gz'), 'coordinator'))
     const before = readFileSync(home.tlsKey, 'utf8')
     await expect(rotate(['tls'], { home, now: Date.now() })).rejects.toThrow(/too old to follow.*: node-1, /)
     expect(readFileSync(home.tlsKey, 'utf8')).toBe(before)
   })
 
-  it('goes on: a run that was approved then is finished, and no step begins twice', async () => {
+  it('finishes a run approved under that release without starting any step twice', async () => {
     const ledger = await liveThrough(opened(version, 'half-run.tar.gz'))
     expect(ledger).toEqual([
       ...['binary.install', 'k3s.config', 'k3s.start', 'kubeconfig.read', 'k3s.uninstall'].map(

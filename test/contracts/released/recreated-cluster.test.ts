@@ -40,7 +40,7 @@ const backupsByCluster = async ({ context }: TestCoordinator): Promise<string[][
   )
 }
 
-it('gives each cluster its own backups, whatever their dates, and leaves those of the present one in place', async () => {
+it("assigns each backup to the right cluster regardless of its date, and doesn't move the current cluster's backups", async () => {
   await started(async (coordinator) => {
     expect(await backupsByCluster(coordinator)).toEqual(BACKUPS)
     expect([...coordinator.context.world.copies.keys()].toSorted()).toEqual([
@@ -57,7 +57,7 @@ it('gives each cluster its own backups, whatever their dates, and leaves those o
   ])
 })
 
-it('gives the present cluster only its own history and tokens', async () => {
+it('shows the current cluster only its own history and tokens', async () => {
   await started(async (coordinator) => {
     const token = await coordinator.token('admin', { cluster: 'home', owner: 'tenant' })
     const get = async (path: string): Promise<string> =>
@@ -74,7 +74,7 @@ it('gives the present cluster only its own history and tokens', async () => {
   })
 })
 
-it('finishes with the same result where the first start ended between two backups', async () => {
+it('reaches the same result when the first start failed midway through moving backups', async () => {
   const opened = await openDatabase(homeAt(held.root), { now: AT })
   const [first, second] = await readIdentities(opened.db)
   await opened.close()
@@ -86,7 +86,7 @@ it('finishes with the same result where the first start ended between two backup
   expect(await started(backupsByCluster)).toEqual(BACKUPS)
 })
 
-it('derives the same UIDs from the database of before the upgrade', async () => {
+it('derives the same cluster UIDs again from the pre-upgrade database', async () => {
   const [database, before] = [join(held.root, 'drover.db'), join(held.folder, 'before.db')]
   cpSync(database, before)
   await started(backupsByCluster)

@@ -7,7 +7,7 @@ import { startTestCoordinator } from '../../kit/coordinator/coordinator.ts'
 import answers from '../../fixtures/released/3312bca9/answers.json' with { type: 'json' }
 import { unpack } from './unpack.ts'
 
-it('resumes the backups that an upload from a dead server stopped in 3312bca9', async () => {
+it('resumes backups that were blocked in release 3312bca9 by an upload from a dead server', async () => {
   const folder = unpack('3312bca9', 'coordinator-home.tar.gz')
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
   const coordinator = await startTestCoordinator({

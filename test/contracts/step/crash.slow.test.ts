@@ -6,16 +6,16 @@ const lane = createCrashLane()
 /** These steps make at most one change to the host, in a single call. */
 const ONE_CHANGE = new Set(['snapshot.copy', 'node.drain', 'node.label', 'etcd.remove'])
 
-describe.each(CASES)('%s', (kind) => {
-  it('reaches the same end when killed before and after any append of its journal', async () => {
+describe.each(CASES)('step %s', (kind) => {
+  it('reaches the same result when killed before or after any journal append', async () => {
     const { places, otherwise } = await lane.killEverywhere(kind, 'append', 1)
     expect(otherwise).toEqual([])
     expect(places).toBeGreaterThan(8)
   })
 })
 
-describe.each(CASES.filter((kind) => !kind.endsWith('.read')))('%s', (kind) => {
-  it('reaches the same end when killed before and after any of its changes', async () => {
+describe.each(CASES.filter((kind) => !kind.endsWith('.read')))('step %s', (kind) => {
+  it('reaches the same result when killed before or after any host change', async () => {
     const { places, otherwise } = await lane.killEverywhere(kind, 'change', 1)
     expect(otherwise).toEqual([])
     // Each change has two crash points, and all other steps make at least two changes.

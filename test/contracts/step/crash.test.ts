@@ -7,9 +7,9 @@ import { CASES, orderOf } from './step-case.ts'
 const lane = createCrashLane()
 
 // These tests sample the crash points. crash.slow.test.ts covers all of them.
-describe.each(CASES)('%s', (kind) => {
+describe.each(CASES)('step %s', (kind) => {
   it(
-    'reaches the same end when killed around every fifth append of its journal',
+    'reaches the same result when killed at every fifth crash point around journal appends',
     { timeout: 120_000 },
     async () => {
       const { places, otherwise } = await lane.killEverywhere(kind, 'append', 5)
@@ -19,8 +19,8 @@ describe.each(CASES)('%s', (kind) => {
   )
 })
 
-describe.each(CASES.filter((kind) => !kind.endsWith('.read')))('%s', (kind) => {
-  it('reaches the same end when killed around every tenth of its changes', { timeout: 120_000 }, async () => {
+describe.each(CASES.filter((kind) => !kind.endsWith('.read')))('step %s', (kind) => {
+  it('reaches the same result when killed at every tenth crash point around host changes', { timeout: 120_000 }, async () => {
     const { places, otherwise } = await lane.killEverywhere(kind, 'change', 10)
     expect(otherwise).toEqual([])
     expect(places).toBeGreaterThan(2)
@@ -29,7 +29,7 @@ describe.each(CASES.filter((kind) => !kind.endsWith('.read')))('%s', (kind) => {
 
 describe('a power cut', () => {
   it.each([4, 5, 6, 7, 8, 9, 10])(
-    'at place %i of a start ends with one initialisation and a running server',
+    'at crash point %i of k3s.start still results in one initialization and a running server',
     async (append) => {
       const root = await lane.fresh('k3s.start')
       expect(await lane.dies(root, 'k3s.start', { append })).toBe(true)

@@ -58,8 +58,8 @@ const includes = ({ facts }: Observed, patch: ViewPatch): boolean => {
   })
 }
 
-describe.each(CASES)('%s', (kind) => {
-  it('is observed to have the effect that its definition predicts', async () => {
+describe.each(CASES)('step %s', (kind) => {
+  it('has the effect that its definition predicts', async () => {
     const root = newRoot()
     roots.push(root)
     await stage(root, kind)

@@ -72,8 +72,8 @@ const afterFailure = async (root: string, kind: StepCase): Promise<unknown> =>
     ? pictureOf(root)
     : (await carryOut({ root, order: orderOf(kind, 1) })).type
 
-describe.each(CASES)('%s', (kind) => {
-  it('is satisfied once it is done', async () => {
+describe.each(CASES)('step %s', (kind) => {
+  it('its check reports it satisfied after it has run', async () => {
     const root = await fresh(kind)
     const end = await carryOut({ root, order: orderOf(kind) })
     expect(end).toMatchObject({ type: 'DONE', recovered: false })
@@ -82,7 +82,7 @@ describe.each(CASES)('%s', (kind) => {
     expect(check.is).toBe(kind.endsWith('.read') || kind === 'node.drain' ? 'needed' : 'satisfied')
   })
 
-  it('done twice is done once', async () => {
+  it('is idempotent', async () => {
     const root = await fresh(kind)
     await carryOut({ root, order: orderOf(kind) })
     const once = { picture: pictureOf(root, true), ledger: ledgerOf(root) }
@@ -93,7 +93,7 @@ describe.each(CASES)('%s', (kind) => {
 
   // k3s is legitimately unmanaged before adoption and after release.
   it.skipIf(kind === 'k3s.adopt' || kind === 'k3s.release')(
-    'is not taken for a k3s of somebody else between any two changes, nor while it is undone',
+    'never makes k3s look unmanaged between two changes or during undo',
     { timeout: 120_000 },
     async () => {
       const counted = await failing(await fresh(kind), kind, { at: 0, after: false })
@@ -106,7 +106,7 @@ describe.each(CASES)('%s', (kind) => {
     },
   )
 
-  it('leaves the host as it was when any of its changes fails', { timeout: 120_000 }, async () => {
+  it('leaves the host unchanged when any of its changes fails', { timeout: 120_000 }, async () => {
     const counted = await failing(await fresh(kind), kind, { at: 0, after: false })
     expect(counted.end.type).toBe('DONE')
     for (const after of [false, true]) {

@@ -18,7 +18,7 @@ it.each([
   [['order', capabilityEntry(3)], 3],
   [[capabilityEntry(145), 'order'], 145],
   [['capability.0', 'capability.x', 'capability.1e9'], 2],
-])('a HELLO that takes %j has capability %i', (takes, capability) =>
+])('a HELLO with takes=%j has capability level %i', (takes, capability) =>
   expect(capabilityOf({ takes })).toBe(capability),
 )
 

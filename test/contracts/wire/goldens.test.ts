@@ -29,12 +29,12 @@ const bytes = (name: string, field: string): Uint8Array =>
   new Uint8Array(Buffer.from(stored(name)[field] ?? '', 'hex'))
 const coordinator: VerifyKey = publicHalf(GOLDEN.coordinator)
 
-describe('version 1 on the wire', () => {
-  it.each(Object.keys(made))('%s is written as it always was', (name) => {
+describe('wire protocol version 1', () => {
+  it.each(Object.keys(made))('%s is encoded exactly as in the golden file', (name) => {
     expect(made[name]).toEqual(stored(name))
   })
 
-  it('the stored handshake is read and holds together', () => {
+  it('the golden handshake parses and its transcript verifies', () => {
     expect(readChallenge(bytes('handshake', 'challenge'))).toMatchObject({
       ok: true,
       value: { versions: [1], serverTime: GOLDEN.at },
@@ -57,7 +57,7 @@ describe('version 1 on the wire', () => {
     })
   })
 
-  it('the stored frames are read in order, each direction by the other end', () => {
+  it('the golden frames are accepted in order by the receiving side', () => {
     const sessionId = bytes('handshake', 'sessionId')
     const hub = createFrameChannel({
       sends: 'c2a',
@@ -75,14 +75,14 @@ describe('version 1 on the wire', () => {
     expect(['hubData', 'hubAck'].map((field) => host.open(bytes('frames', field)).ok)).toEqual([true, true])
   })
 
-  it('the stored records and texts are read', () => {
+  it('the golden enrolment record, key text and join token parse', () => {
     const { enrolmentRecord: record = '', enrolmentSignature: signature = '' } = stored('records')
     expect(openEnrolment({ record, signature }, coordinator)).toMatchObject({ serial: 1, at: GOLDEN.at })
     expect(parseKeyText(stored('texts')['coordinatorKey'] ?? '')).toEqual(GOLDEN.coordinator.publicKey)
     expect(parseToken('join', stored('texts')['joinToken'] ?? '')).toEqual({ ok: true, token: GOLDEN.token })
   })
 
-  it('a secret that was sealed once still opens', async () => {
+  it('the golden sealed secret still decrypts', async () => {
     const ctx = {
       purpose: 'agent-token',
       clusterId: 'prod',

@@ -139,8 +139,8 @@ const FIRST_FRAMES: readonly (readonly [
   ['a control body of 64 KiB and one', withBody(`"${'x'.repeat(65_535)}"`), 4413],
 ]
 
-describe('an authenticated host that sends', () => {
-  it.each(FIRST_FRAMES)('%s', async (name, make, close) => {
+describe('invalid frames from an authenticated host', () => {
+  it.each(FIRST_FRAMES)('closes the session: %s', async (name, make, close) => {
     const session = await openRawSession(coordinator)
     session.send(make(session))
     expect(await session.raw.closed).toBe(close)
@@ -148,7 +148,7 @@ describe('an authenticated host that sends', () => {
     await expectUnharmed()
   })
 
-  it('1 a text message', async () => {
+  it('closes the session on a text message', async () => {
     const session = await openRawSession(coordinator)
     session.raw.write(rawFrame(session.channel.seal(note()), { opcode: 1 }))
     expect([4400, 1007]).toContain(await session.raw.closed)
@@ -158,7 +158,7 @@ describe('an authenticated host that sends', () => {
     await expectUnharmed()
   })
 
-  it('11 a frame signed by another enrolled host', async () => {
+  it('closes the session on a frame signed by another enrolled host', async () => {
     const session = await openRawSession(coordinator)
     const other = await openRawSession(coordinator)
     const forged = createFrameChannel({
@@ -173,7 +173,7 @@ describe('an authenticated host that sends', () => {
     await expectUnharmed()
   })
 
-  it('13 a frame of the coordinator back to it', async () => {
+  it("closes the session when the coordinator's own frame is reflected back", async () => {
     const session = await openRawSession(coordinator)
     session.send(
       session.channel.seal({
@@ -187,7 +187,7 @@ describe('an authenticated host that sends', () => {
     await expectUnharmed()
   })
 
-  it('19 HELLO again, before the answer or after it', async () => {
+  it('closes the connection on a second HELLO, before or after ACCEPT', async () => {
     const early = await greetRaw(coordinator)
     early.raw.write(Buffer.concat([rawFrame(early.hello), rawFrame(early.hello)]))
     expect(await early.raw.closed).toBe(4400)
@@ -198,8 +198,8 @@ describe('an authenticated host that sends', () => {
   })
 })
 
-describe('a stranger who sends', () => {
-  it('18 a frame without HELLO', async () => {
+describe('invalid handshakes from an unauthenticated peer', () => {
+  it('rejects a frame sent before HELLO', async () => {
     const session = await openRawSession(coordinator)
     const { raw } = await greetRaw(coordinator)
     raw.write(rawFrame(session.channel.seal(note())))
@@ -208,7 +208,7 @@ describe('a stranger who sends', () => {
     await expectUnharmed()
   })
 
-  it("20 a HELLO with another connection's nonce", async () => {
+  it("rejects a HELLO with another connection's nonce", async () => {
     const first = await greetRaw(coordinator)
     const second = await greetRaw(coordinator, first.host)
     second.raw.write(rawFrame(first.hello))
@@ -217,7 +217,7 @@ describe('a stranger who sends', () => {
     await expectUnharmed()
   })
 
-  it('21 a HELLO whose versions were trimmed on the way', async () => {
+  it('rejects a HELLO whose version list was modified in transit', async () => {
     const { raw, hello } = await greetRaw(coordinator)
     const text = Buffer.from(hello).toString('latin1').replace('"versions":[1]', '"versions":[ ]')
     raw.write(rawFrame(Buffer.from(text, 'latin1')))
@@ -229,14 +229,14 @@ describe('a stranger who sends', () => {
     ['the identity as node key', HELLO_OFFSETS.nodePub, `01${'00'.repeat(31)}`],
     ['a node key that is not canonical', HELLO_OFFSETS.nodePub, `f0${'ff'.repeat(30)}7f`],
     ['a low-order seal key', HELLO_OFFSETS.sealPub, '00'.repeat(32)],
-  ])('22 %s', async (_name, offset, hex) => {
+  ])('rejects a HELLO with %s', async (_name, offset, hex) => {
     const { raw, hello } = await greetRaw(coordinator)
     raw.write(rawFrame(at(offset, [...Buffer.from(hex, 'hex')])(hello)))
     expect(await raw.closed).toBe(4403)
     await expectUnharmed()
   })
 
-  it('a ping, which is not HELLO', async () => {
+  it('rejects a ping sent instead of HELLO', async () => {
     const { raw } = await greetRaw(coordinator)
     raw.write(rawFrame(new Uint8Array(), { opcode: 9 }))
     expect(await raw.closed).toBe(4400)
@@ -244,8 +244,8 @@ describe('a stranger who sends', () => {
   })
 })
 
-describe('a recorded session, played again', () => {
-  it('12 whole, frame by frame, into a new session of the same host, and into one of another host', async () => {
+describe('replay of a recorded session', () => {
+  it('rejects the full replay, and single frames replayed into a new session of the same or another host', async () => {
     const recorded = await openRawSession(coordinator)
     const frames = [recorded.channel.seal(note('a')), recorded.channel.seal(note('b'))]
     for (const frame of frames) recorded.send(frame)
@@ -267,7 +267,7 @@ describe('a recorded session, played again', () => {
   })
 })
 
-it('what is signed is the exact bytes: direction, session, head, header and body', () => {
+it('a frame signature covers the exact bytes of direction, session ID, head, header and body', () => {
   const input = signedInput(DOMAINS.frameToCoordinator, [new Uint8Array(32), utf8('DRV1')])
   expect(Buffer.from(input).toString('latin1')).toBe(`drover1 frame a2c\0${'\0'.repeat(32)}DRV1`)
   expect(toText(createHash('sha256').update(input).digest())).toHaveLength(43)

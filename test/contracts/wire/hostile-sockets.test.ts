@@ -50,15 +50,15 @@ const BROKEN: readonly (readonly [name: string, bytes: Uint8Array, codes: readon
   ],
 ]
 
-describe('below the frames', () => {
-  it.each(BROKEN)('%s', async (_name, bytes, codes) => {
+describe('WebSocket protocol violations', () => {
+  it.each(BROKEN)('closes the connection: %s', async (_name, bytes, codes) => {
     const session = await openRawSession(coordinator)
     session.raw.write(bytes)
     expect(codes).toContain(await session.raw.closed)
     await expectUnharmed()
   })
 
-  it('25 nine fragments, or 131,000 of one byte that never end, are cut off early and cost no memory', async () => {
+  it('closes early, with bounded memory, on nine fragments or an endless stream of one-byte fragments', async () => {
     const nine = await openRawSession(coordinator)
     nine.raw.write(
       Buffer.concat([
@@ -76,7 +76,7 @@ describe('below the frames', () => {
     await expectUnharmed()
   })
 
-  it('27 compression is never agreed to', async () => {
+  it('never negotiates compression', async () => {
     const offer = upgradeRequest((lines) => [
       ...lines,
       'Sec-WebSocket-Extensions: permessage-deflate; client_max_window_bits',
@@ -88,7 +88,7 @@ describe('below the frames', () => {
     raw.socket.destroy()
   })
 
-  it('29 a thousand pings at once', async () => {
+  it('closes the connection on a flood of 1,000 pings', async () => {
     const session = await openRawSession(coordinator)
     session.send(session.channel.seal(note('open')))
     await eventually('open', () =>
@@ -146,20 +146,20 @@ const UPGRADES: readonly (readonly [name: string, change: (lines: string[]) => s
     ['with a key that is none', instead('Sec-WebSocket-Key', 'Sec-WebSocket-Key: x'), 400],
   ]
 
-describe('30 an upgrade', () => {
-  it.each(UPGRADES)('%s is refused', async (_name, change, status) => {
+describe('WebSocket upgrade request', () => {
+  it.each(UPGRADES)('refuses an upgrade %s', async (_name, change, status) => {
     const raw = await openRaw(coordinator.port, upgradeRequest(change))
     expect((await raw.answer).status).toBe(status)
     await raw.closed
     await expectUnharmed()
   })
 
-  it('with bytes behind it that did not wait for the answer is refused', async () => {
+  it('refuses an upgrade that is followed by data before the response', async () => {
     const raw = await openRaw(coordinator.port, `${upgradeRequest()}early`)
     expect((await raw.answer).status).toBe(400)
   })
 
-  it('with headers that come byte by byte is timed out', async () => {
+  it('times out an upgrade whose headers arrive byte by byte', async () => {
     const raw = await openRaw(coordinator.port, 'GET /agent/v1 HTTP/1.1\r\n')
     const drip = setInterval(() => raw.write('x'), 40)
     expect((await raw.answer).status).toBe(408)

@@ -14,15 +14,15 @@ afterEach(running.stopAll)
 const times = { ...HUB_POLICY.times, check: 10 }
 const slow = { perSecond: 0.001, burst: 0 }
 
-describe('time is bounded:', () => {
-  it('no HELLO', async () => {
+describe('connection timeouts', () => {
+  it('closes a connection that sends no HELLO', async () => {
     const coordinator = await running.coordinator({ policy: { times: { ...times, hello: 40 } } })
     const raw = await openRaw(coordinator.port)
     expect(await raw.closed).toBe(4408)
     expect(coordinator.turnedAway).toMatchObject([{ close: 4408, code: null }])
   })
 
-  it('no frame after ACCEPT: the session was never open', async () => {
+  it('closes a connection that sends no frame after ACCEPT, without ever opening a session', async () => {
     const coordinator = await running.coordinator({ policy: { times: { ...times, firstFrame: 40 } } })
     const session = await openRawSession(coordinator)
     expect(coordinator.hub.sessions()).toEqual([])
@@ -30,7 +30,7 @@ describe('time is bounded:', () => {
     expect(coordinator.opened).toEqual([])
   })
 
-  it('silence, even where pongs are never answered', async () => {
+  it('closes a session that goes silent and answers no pings', async () => {
     const coordinator = await running.coordinator({ policy: { times: { ...times, dead: 60 } } })
     const session = await openRawSession(coordinator)
     session.send(session.channel.seal(note()))
@@ -40,8 +40,8 @@ describe('time is bounded:', () => {
   })
 })
 
-describe('strangers are bounded:', () => {
-  it('eight sockets per address, more for an address that has a session, and places come back', async () => {
+describe('limits on unauthenticated peers', () => {
+  it('allows eight sockets per address, more if the address has a session, and frees slots on close', async () => {
     const coordinator = await running.coordinator()
     const eight = await Promise.all(Array.from({ length: 8 }, async () => openRaw(coordinator.port)))
     await Promise.all(eight.map(async ({ answer }) => answer))
@@ -59,7 +59,7 @@ describe('strangers are bounded:', () => {
     for (const { socket } of twelve) socket.destroy()
   })
 
-  it('bytes before HELLO, also of a message that never ends', async () => {
+  it('limits the bytes received before HELLO, even within an unfinished message', async () => {
     const coordinator = await running.coordinator()
     const raw = await openRaw(coordinator.port)
     await raw.next()
@@ -68,7 +68,7 @@ describe('strangers are bounded:', () => {
     expect(coordinator.turnedAway).toEqual([])
   })
 
-  it('signature checks per address and in all', async () => {
+  it('rate-limits signature checks per address and globally', async () => {
     for (const signatures of [
       { perAddress: { ...slow, burst: 2 }, all: { ...slow, burst: 9 } },
       { perAddress: { ...slow, burst: 9 }, all: { ...slow, burst: 2 } },
@@ -85,7 +85,7 @@ describe('strangers are bounded:', () => {
     }
   })
 
-  it('sessions in all: a host too many is told to come later, and its token is not spent', async () => {
+  it('refuses a host as busy at the session limit, without consuming its join token', async () => {
     const coordinator = await running.coordinator({ policy: { maxSessions: 1 } })
     await running.openHost(coordinator)
     const second = running.host(coordinator)
@@ -95,8 +95,8 @@ describe('strangers are bounded:', () => {
   })
 })
 
-describe('one host is bounded:', () => {
-  it('frames and pings', async () => {
+describe('per-host limits', () => {
+  it('closes a session that exceeds the rate limit for frames or pings', async () => {
     const perNode = { ...HUB_POLICY.perNode, frames: { ...slow, burst: 20 } }
     const coordinator = await running.coordinator({ policy: { perNode } })
     for (const flood of ['frames', 'pings']) {
@@ -110,7 +110,7 @@ describe('one host is bounded:', () => {
     }
   })
 
-  it('logs beyond the rate are dropped, counted and acknowledged, and the session goes on', async () => {
+  it('drops, counts and acknowledges logs over the rate limit, and keeps the session open', async () => {
     const perNode = { ...HUB_POLICY.perNode, logBytes: { ...slow, burst: 100 } }
     const coordinator = await running.coordinator({ policy: { perNode, classes: { logs: 'log' } } })
     const linked = await running.openHost(coordinator)
@@ -121,7 +121,7 @@ describe('one host is bounded:', () => {
     expect(coordinator.hub.session(linked.host.nodeId)?.droppedLogs()).toBe(2)
   })
 
-  it('inventories', async () => {
+  it('closes a session that sends too many inventories', async () => {
     const perNode = { ...HUB_POLICY.perNode, inventory: { ...slow, burst: 2 } }
     const coordinator = await running.coordinator({ policy: { perNode, classes: { note: 'inventory' } } })
     const session = await openRawSession(coordinator)
@@ -130,7 +130,7 @@ describe('one host is bounded:', () => {
     expect(coordinator.received.length).toBeLessThanOrEqual(2)
   })
 
-  it('but an inventory that was asked for comes on top', async () => {
+  it("doesn't count a requested inventory against the limit", async () => {
     const perNode = { ...HUB_POLICY.perNode, inventory: { ...slow, burst: 1 } }
     const coordinator = await running.coordinator({
       policy: { perNode, classes: { note: 'inventory' }, asksForInventory: new Set(['ping']) },
@@ -145,7 +145,7 @@ describe('one host is bounded:', () => {
     expect(await session.raw.closed).toBe(4429)
   })
 
-  it('bytes that it does not read', async () => {
+  it('closes a session whose send queue overflows because the host stops reading', async () => {
     const coordinator = await running.coordinator({ policy: { sendQueueBytes: 500_000 } })
     const session = await openRawSession(coordinator)
     session.send(session.channel.seal(note()))
@@ -159,8 +159,8 @@ describe('one host is bounded:', () => {
   })
 })
 
-describe('a handler', () => {
-  it('that fails ends the session without an acknowledgement, so that the message comes again', async () => {
+describe('message handlers', () => {
+  it('a failing handler closes the session without an acknowledgement, so the host resends the message', async () => {
     const coordinator = await running.coordinator()
     const session = await openRawSession(coordinator)
     coordinator.gate.wait = async () => Promise.reject(new Error('disk full'))
@@ -169,7 +169,7 @@ describe('a handler', () => {
     expect(coordinator.received).toEqual([])
   })
 
-  it('that is slow stops the reading, and messages stay in order', async () => {
+  it('a slow handler pauses reading, and messages stay in order', async () => {
     const coordinator = await running.coordinator()
     const session = await openRawSession(coordinator)
     const gate = Promise.withResolvers<undefined>()

@@ -46,7 +46,7 @@ const COLUMNS = ['Name', 'Status', 'Roles', 'Age', 'Version', 'Internal-IP'].map
  * A real agent reads an API server over TLS and reports over the real wire protocol to a real coordinator's
  * session handlers.
  */
-describe('a server whose API shows 1,200 nodes with the longest names', () => {
+describe('a server that reports 1,200 nodes with maximum-length names', () => {
   let folder: string
   let api: Server
   let readCluster: ReadCluster
@@ -219,7 +219,7 @@ describe('a server whose API shows 1,200 nodes with the longest names', () => {
     rmSync(folder, { recursive: true })
   })
 
-  it('is seen whole by the planner, and a change of one node comes through', async () => {
+  it('the planner sees all nodes, and a change to one node propagates', async () => {
     forward()
     await startAgent()
     await sees({ ready: COUNT })
@@ -229,7 +229,7 @@ describe('a server whose API shows 1,200 nodes with the longest names', () => {
     expect(half.opened.length).toBe(1)
   })
 
-  it('sends its nodes when its session opens and not again while they stay the same, however often facts are asked for', async () => {
+  it("sends the node list when the session opens, and doesn't resend it while unchanged, however often facts are polled", async () => {
     forward()
     await startAgent()
     await sees({ ready: COUNT })
@@ -240,7 +240,7 @@ describe('a server whose API shows 1,200 nodes with the longest names', () => {
     expect(parts.length).toBeLessThanOrEqual(2 * (parts[0] ?? 0))
   })
 
-  it('is not known at all, rather than by half, where its session is lost between two parts, until all parts came again', async () => {
+  it('ignores a partial node list when the session drops between two parts, until all parts are resent', async () => {
     forward()
     const store = half.onMessage.store
     let left = 2

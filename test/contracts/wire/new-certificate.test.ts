@@ -100,7 +100,7 @@ const change = async (...words: readonly string[]): Promise<string> => {
 }
 
 it.each([[['tls']], [['signing', 'tls']]])(
-  'a coordinator with other keys (%j) is found again by hosts, also by one that was away, and by people',
+  'after the coordinator rotates its keys (%j), connected hosts, offline hosts and the CLI all reconnect',
   async (words) => {
     const made = await begun()
     const [stays, away] = [hostOf('stays', made.pin), hostOf('away', made.pin)]

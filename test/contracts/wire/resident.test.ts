@@ -17,7 +17,7 @@ const loadedBy = (then: string): number =>
     }),
   )
 
-it('the resident link never loads tweetnacl; sealing does, when it is first used', () => {
+it("the agent's link module doesn't load tweetnacl until sealing is first used", () => {
   const seal = `const { boxAtRest } = await import('@drover/protocol/node'); await boxAtRest(new Uint8Array(1), 'row', new Uint8Array(32));`
   expect(loadedBy('')).toBe(0)
   expect(loadedBy(seal)).toBe(1)

@@ -96,8 +96,8 @@ const acceptBy =
       key,
     )
 
-describe('a coordinator that is not the pinned one', () => {
-  it('with another TLS key hears not one byte', async () => {
+describe('an impostor coordinator', () => {
+  it("receives no data if its TLS key doesn't match the pin", async () => {
     const rogue = await started(startListener(other))
     const linked = hostAt(rogue.url)
     expect(await firstWait(linked)).toMatchObject({
@@ -116,7 +116,7 @@ describe('a coordinator that is not the pinned one', () => {
     await believer.link.close()
   })
 
-  it('with the right TLS key but another signing key is refused, and the pinned key stays', async () => {
+  it('is refused if it has the right TLS key but another signing key, and the pinned key is unchanged', async () => {
     const rogue = await started(startImpostor(certificate, answering(rogueKey, acceptBy(rogueKey))))
     const linked = hostAt(rogue.url)
     expect(await firstWait(linked)).toMatchObject({ cause: { code: 'coordinator-key-mismatch' } })
@@ -128,7 +128,7 @@ describe('a coordinator that is not the pinned one', () => {
     expect(linked.store.accepted).toBeNull()
   })
 
-  it('cannot tell a host that it was revoked', async () => {
+  it("can't convince a host that it was revoked", async () => {
     const refuse = (_socket: WebSocket, transcript: Uint8Array): Uint8Array =>
       encodeRefuse(
         { code: 'revoked', retryAfterMs: 0, transcriptHash: toText(transcript) },
@@ -142,14 +142,14 @@ describe('a coordinator that is not the pinned one', () => {
     expect(waits[0]).toBeLessThanOrEqual(60_000)
   })
 
-  it('that speaks TLS 1.2 at most is not spoken to', async () => {
+  it('receives no data if it only supports TLS 1.2', async () => {
     const rogue = await started(startListener(certificate, 'TLSv1.2'))
     const linked = hostAt(rogue.url)
     expect(await firstWait(linked)).toMatchObject({ cause: { code: 'unreachable' } })
     expect(rogue.heard).toEqual([])
   })
 
-  it('at a URL without TLS is never dialled', async () => {
+  it('is never dialled at a non-HTTPS URL', async () => {
     const linked = hostAt('http://127.0.0.1:1')
     expect(await firstWait(linked)).toMatchObject({
       cause: { code: 'unreachable', detail: "isn't an https URL" },
@@ -157,7 +157,7 @@ describe('a coordinator that is not the pinned one', () => {
   })
 })
 
-describe('a coordinator that stops talking', () => {
+describe('an unresponsive coordinator', () => {
   const times = { connect: 150, challenge: 60, accept: 60, heartbeat: 20, dead: 80 }
 
   it.each([
@@ -178,13 +178,13 @@ describe('a coordinator that stops talking', () => {
           )
         }),
     ],
-  ])('%s', async (_name, start) => {
+  ])('the host times out when the coordinator stalls %s', async (_name, start) => {
     const rogue = await started(start())
     const linked = hostAt(rogue.url, { times })
     expect(await firstWait(linked)).toMatchObject({ cause: { code: 'timeout' } })
   })
 
-  it('in an open session is taken for dead, and the host dials again', async () => {
+  it('the host reconnects when an open session goes silent', async () => {
     const rogue = await started(startImpostor(certificate, answering(coordinator, acceptBy(coordinator))))
     const linked = hostAt(rogue.url, { times: { heartbeat: 20, dead: 80 } })
     expect(await firstWait(linked)).toMatchObject({ cause: { code: 'ended', close: 1006 } })
@@ -192,7 +192,7 @@ describe('a coordinator that stops talking', () => {
   })
 })
 
-describe('an open session closes on', () => {
+describe('invalid frames from the coordinator', () => {
   const id = '11111111-1111-4111-8111-111111111111'
   type Channel = ReturnType<typeof createFrameChannel>
   const after = (host: ReturnType<typeof makeHost>, speak: (socket: WebSocket, channel: Channel) => void) =>
@@ -241,7 +241,7 @@ describe('an open session closes on', () => {
       },
     ],
   ] as readonly (readonly [string, number, (socket: WebSocket, channel: Channel) => void])[])(
-    '%s',
+    'the host closes the session on: %s',
     async (_name, code, speak) => {
       const host = makeHost()
       const closed: number[] = []

@@ -13,8 +13,8 @@ const running = createRunning()
 afterEach(running.stopAll)
 const ID = '11111111-1111-4111-8111-111111111111'
 
-describe('a session', () => {
-  it('opens by a token, keeps what ACCEPT said, and carries messages both ways', async () => {
+describe('an agent session', () => {
+  it('opens with a join token, stores the ACCEPT data, and carries messages both ways', async () => {
     const coordinator = await running.coordinator()
     const linked = await running.openHost(coordinator)
     const { nodeId } = linked.host
@@ -31,7 +31,7 @@ describe('a session', () => {
     expect(linked.messages).toMatchObject([{ t: 'ping', body: { n: 7 }, id: coordinator.acked[0] }])
   })
 
-  it('is acknowledged by the host only when the host has taken the message over', async () => {
+  it('the host acknowledges a message only after its handler has finished', async () => {
     const coordinator = await running.coordinator()
     const linked = await running.openHost(coordinator)
     const gate = Promise.withResolvers<undefined>()
@@ -44,7 +44,7 @@ describe('a session', () => {
     await eventually('acknowledged', () => coordinator.acked.length === 1)
   })
 
-  it('acknowledges only what the handler has stored', async () => {
+  it('the coordinator acknowledges a message only after its handler has stored it', async () => {
     const coordinator = await running.coordinator()
     const linked = await running.openHost(coordinator)
     await linked.link.send('note', 'first', { ack: true })
@@ -64,7 +64,7 @@ describe('a session', () => {
     await sending
   })
 
-  it('ended before the acknowledgement rejects, and so does sending without one', async () => {
+  it('send rejects if the link closes before the acknowledgement, or is already closed', async () => {
     const coordinator = await running.coordinator()
     const linked = await running.openHost(coordinator)
     coordinator.gate.wait = async () => new Promise(() => undefined)
@@ -75,7 +75,7 @@ describe('a session', () => {
     expect(linked.states.at(-1)).toEqual({ kind: 'closed' })
   })
 
-  it('tells the time of the coordinator, whatever the wall clock of the host says', async () => {
+  it("serverNow returns the coordinator's time once the session is open", async () => {
     const coordinator = await running.coordinator()
     const linked = running.host(coordinator)
     expect(linked.link.serverNow()).toBeNull()
@@ -83,7 +83,7 @@ describe('a session', () => {
     expect(Math.abs((linked.link.serverNow() ?? 0) - Date.now())).toBeLessThan(5_000)
   })
 
-  it('carries more messages at once than the rate allows a host, by pacing itself', async () => {
+  it('the host paces a burst of messages to stay within its rate limit', async () => {
     const coordinator = await running.coordinator()
     const linked = await running.openHost(coordinator)
     await Promise.all(
@@ -96,10 +96,10 @@ describe('a session', () => {
   })
 })
 
-describe('a quiet host', () => {
+describe('batched reads for idle hosts', () => {
   const quietWithin = (round: number) => ({ policy: { times: { ...HUB_POLICY.times, quiet: -1, round } } })
 
-  it('is heard in rounds, in order, and gets its acknowledgements', async () => {
+  it("delivers and acknowledges an idle host's messages in order", async () => {
     const coordinator = await running.coordinator(quietWithin(20))
     const linked = await running.openHost(coordinator)
     for (const body of ['one', 'two']) await linked.link.send('note', body, { ack: true })
@@ -115,7 +115,7 @@ describe('a quiet host', () => {
     ])
   })
 
-  it('is heard to its last frame when it goes before the next round', async () => {
+  it('delivers all frames of a host that disconnects before the next batch', async () => {
     const coordinator = await running.coordinator(quietWithin(3_600_000))
     const session = await openRawSession(coordinator)
     for (const body of ['one', 'two']) session.send(session.channel.seal(note(body)))
@@ -124,7 +124,7 @@ describe('a quiet host', () => {
     expect(coordinator.received.map(({ body }) => body)).toEqual(['one', 'two'])
   })
 
-  it('that was closed by the coordinator is not heard any more', async () => {
+  it('drops buffered frames once the coordinator has closed the session', async () => {
     const coordinator = await running.coordinator(quietWithin(3_600_000))
     const session = await openRawSession(coordinator)
     // The first eight frames are read immediately and open the session. The ninth waits for the next batch.
@@ -137,8 +137,8 @@ describe('a quiet host', () => {
   })
 })
 
-describe('a host comes back', () => {
-  it('by its record and without a token, after the coordinator was away', async () => {
+describe('host reconnection', () => {
+  it('reconnects with its enrolment record, without a token, after a coordinator restart', async () => {
     const first = await running.coordinator()
     const linked = await running.openHost(first)
     await first.stop()
@@ -149,7 +149,7 @@ describe('a host comes back', () => {
     expect(registry.asked.enrol).toBe(1)
   })
 
-  it('to a coordinator that was set back and does not know it any more', async () => {
+  it('reconnects to a coordinator that was restored from before its enrolment', async () => {
     const coordinator = await running.coordinator()
     const linked = await running.openHost(coordinator)
     coordinator.registry.forget(linked.host.nodeId)
@@ -162,7 +162,7 @@ describe('a host comes back', () => {
     })
   })
 
-  it('at another address, when the first does not answer; the list of ACCEPT comes before that of the install line', async () => {
+  it("tries the next address when one doesn't answer, and prefers addresses from ACCEPT over those from the join command", async () => {
     const coordinator = await running.coordinator()
     const linked = await running.openHost(coordinator, { urls: ['https://127.0.0.1:1', coordinator.url] })
     const tried = linked.states.flatMap((state) => (state.kind === 'connecting' ? [state.url] : []))
@@ -174,7 +174,7 @@ describe('a host comes back', () => {
     )
   })
 
-  it('is told when it was revoked, asks again hourly, and never uses a token again', async () => {
+  it('a revoked host is refused, retries hourly, and never reuses its token', async () => {
     const coordinator = await running.coordinator()
     const waits: number[] = []
     const linked = await running.openHost(coordinator, {
@@ -191,7 +191,7 @@ describe('a host comes back', () => {
     expect(waits.at(-1)).toBeGreaterThanOrEqual(3_600_000)
   })
 
-  it('without a record and without a token it says so and touches nothing', async () => {
+  it('a host with no enrolment record and no token reports not-enrolled and sends no request', async () => {
     const coordinator = await running.coordinator()
     const linked = running.host(coordinator, { store: { token: null, accepted: null, writes: 0 } })
     const told = await eventually('waiting', () => linked.states.find((state) => state.kind === 'waiting'))
@@ -199,7 +199,7 @@ describe('a host comes back', () => {
     expect(coordinator.registry.asked).toEqual({ tokenKey: 0, enrol: 0, resume: 0 })
   })
 
-  it('whose disk is full never opens the session, and opens it when there is space', async () => {
+  it('a host with a full disk opens no session until space is free', async () => {
     const coordinator = await running.coordinator()
     const store = { token: coordinator.registry.token(), accepted: null, writes: 0, isFull: true }
     const linked = running.host(coordinator, { store })
@@ -215,7 +215,7 @@ describe('a host comes back', () => {
     expect(coordinator.registry.enrolled.size).toBe(1)
   })
 
-  it('has a token that the coordinator refuses', async () => {
+  it('a host whose token is refused reports token-refused and stores nothing', async () => {
     const coordinator = await running.coordinator()
     const token = coordinator.registry.token(0)
     const linked = running.host(coordinator, { token })
@@ -225,8 +225,8 @@ describe('a host comes back', () => {
   })
 })
 
-describe('one host, two connections', () => {
-  it('the older is closed with 4409 when the newer has proved itself, and the hub tells of both', async () => {
+describe('two connections from one host', () => {
+  it('closes the older with 4409 once the newer is authenticated, and reports the duplicate', async () => {
     const coordinator = await running.coordinator()
     const host = makeHost()
     const older = await openRawSession(coordinator, host)
@@ -245,7 +245,7 @@ describe('one host, two connections', () => {
     newer.raw.socket.destroy()
   })
 
-  it('one that got ACCEPT and stays silent does not push the other out', async () => {
+  it("a connection that sends nothing after ACCEPT doesn't displace the open session", async () => {
     const coordinator = await running.coordinator()
     const linked = await running.openHost(coordinator)
     const silent = await openRawSession(coordinator, linked.host)

@@ -14,6 +14,6 @@ it.each<[Beginning, string, Partial<Found>]>([
     { begun: true, tombstone: true, joins: true },
   ],
   ['refuse', 'its member was taken out and they name none', { begun: true, tombstone: true, inits: true }],
-])('a server begins by %s where %s', (expected, _where, found) => {
+])('a server starts in mode %s when %s', (expected, _where, found) => {
   expect(beginningOf({ ...BARE, ...found })).toBe(expected)
 })

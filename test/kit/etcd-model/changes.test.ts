@@ -15,18 +15,18 @@ const learner = (id: string, more: Partial<SeenMember> = {}): SeenMember =>
 const AWAY = { connectedMs: null }
 const BACK = { connectedMs: 4_999 }
 
-describe('another learner', () => {
+describe('checkAddLearner', () => {
   it.each([
     ['is taken by one voter', [voter('1')], null],
     ['waits while another one learns', [voter('1'), learner('2')], REFUSALS.tooManyLearners],
     ['waits while a voter is away', [voter('1'), voter('2'), voter('3', AWAY)], REFUSALS.unhealthy],
     ['waits until a voter has been back for 5 s', [voter('1'), voter('2', BACK)], REFUSALS.unhealthy],
-  ])('%s', (_what, members, refusal) => {
+  ])('a new learner %s', (_what, members, refusal) => {
     expect(againstAdding(members)).toBe(refusal)
   })
 })
 
-describe('a vote', () => {
+describe('checkPromoteLearner', () => {
   it.each([
     ['is given to a learner that has caught up', [voter('1'), learner('2')], null],
     ['is not given before', [voter('1'), learner('2', { synced: false })], REFUSALS.notInSync],
@@ -37,12 +37,12 @@ describe('a vote', () => {
       [voter('1'), voter('3', { name: '' }), voter('4', { name: '' }), learner('2')],
       REFUSALS.tooFewStarted,
     ],
-  ])('%s', (_what, members, refusal) => {
+  ])('a vote %s', (_what, members, refusal) => {
     expect(againstPromoting(members, '2')).toBe(refusal)
   })
 })
 
-describe('the end of a member', () => {
+describe('checkRemoveMember', () => {
   it.each([
     ['is granted to a learner, whoever is away', [voter('1'), voter('3', AWAY), learner('2')], null],
     ['is granted to one that is away', [voter('1'), voter('3'), voter('2', AWAY)], null],
@@ -54,7 +54,7 @@ describe('the end of a member', () => {
     ],
     ['is refused to the last one', [voter('2')], REFUSALS.tooFewStarted],
     ['is refused where there is none', [voter('1')], REFUSALS.noMember],
-  ])('%s', (_what, members, refusal) => {
+  ])('removal %s', (_what, members, refusal) => {
     expect(againstRemoving(members, '2')).toBe(refusal)
   })
 })

@@ -25,8 +25,8 @@ const by = (asked: Asked) =>
     return protocol === 'http:' ? askHealth(asked.leader !== null) : askGateway(asked, pathname, body)
   })
 
-describe('the gateway', () => {
-  it('prints members as k3s v1.36 does: ids as text, and nothing that is empty or false', () => {
+describe('simulated etcd gateway', () => {
+  it('formats members like k3s v1.36, with string IDs and no empty or false fields', () => {
     const answer = askGateway(ASKED, '/v3/cluster/member/list', '{}')
     expect(JSON.parse(answer?.body ?? '')).toEqual({
       header: { member_id: first.id },
@@ -42,7 +42,7 @@ describe('the gateway', () => {
     })
   })
 
-  it('tells a voter all, a learner of itself and of what it has, and of the leader nobody who hears none', async () => {
+  it('a voter answers everything, a learner only status and local reads, and a leaderless member reports no leader', async () => {
     const told = async (asked: Asked): Promise<readonly unknown[]> => {
       const etcd = by(asked)
       return [
@@ -59,13 +59,13 @@ describe('the gateway', () => {
     expect(await told({ ...ASKED, id: '3' })).toEqual([null, true, null, null, null])
   })
 
-  it('counts keys at a revision, and tells at which one a key was made', async () => {
+  it("counts keys at a revision, and returns a key's creation revision", async () => {
     const etcd = by(ASKED)
     expect([await etcd.count('/registry/', 0), await etcd.count('/registry/', 2)]).toEqual([2, 1])
     expect([await etcd.madeAt('/registry/b'), await etcd.madeAt('/registry/c')]).toEqual([3, null])
   })
 
-  it('answers a change with who there is then, or with why not', () => {
+  it('responds to a membership change with the new member list or the refusal', () => {
     expect(answerChange([first])).toMatchObject({ status: 200 })
     expect(answerChange(REFUSALS.notInSync)).toEqual({
       status: 400,

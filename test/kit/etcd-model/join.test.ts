@@ -15,7 +15,7 @@ it.each([
   expect(joinBy([first, ...others], SELF)).toBe(expected)
 })
 
-it('asks again after what passes, and after nothing else', () => {
+it('a joining server retries only after transient refusals', () => {
   expect(Object.values(REFUSALS).filter(({ message }) => isWaitedOut(message))).toEqual([
     REFUSALS.tooManyLearners,
     REFUSALS.tooFewStarted,

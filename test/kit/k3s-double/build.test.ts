@@ -8,7 +8,7 @@ import { buildDouble } from './build.ts'
 
 const version = 'v1.36.2+k3s1'
 
-describe('the executable', () => {
+describe('k3s stand-in binary', () => {
   let folder = ''
   let file = ''
   const run = (...words: readonly string[]): { code: number; out: string; err: string } => {
@@ -35,7 +35,7 @@ describe('the executable', () => {
   })
   afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
-  it('is executable, and the same options give the same bytes', async () => {
+  it('is executable and builds reproducibly', async () => {
     expect(statSync(file).mode & 0o777).toBe(0o755)
     const again = await buildDouble(join(folder, 'again'), { version, node: process.execPath })
     expect(again).toEqual({
@@ -47,17 +47,17 @@ describe('the executable', () => {
     )
   })
 
-  it('says its version as k3s does', () => {
+  it('prints its version in the k3s format', () => {
     expect(run('--version').out).toMatch(/^k3s version v1\.36\.2\+k3s1 \(af977adf\)\ngo version go1\.\S+\n$/)
   })
 
-  it('ends with k3s words and exit code 1 where an agent has no token', () => {
+  it('an agent without a token exits with code 1 and the k3s error message', () => {
     const { code, err } = run('agent')
     expect(err).toMatch(/level=fatal msg="Error: --token is required"\n$/)
     expect(code).toBe(1)
   })
 
-  it('has no cluster for kubectl where there is no kubeconfig', () => {
+  it('kubectl fails to connect when there is no kubeconfig', () => {
     const { code, err } = run('kubectl', 'get', 'nodes')
     expect({ code, err }).toEqual({
       code: 1,
@@ -65,7 +65,7 @@ describe('the executable', () => {
     })
   })
 
-  it('does not know every command', () => {
+  it('exits with code 3 for an unknown command', () => {
     expect(run('nosuch')).toEqual({ code: 3, out: '', err: "No help topic for 'nosuch'\n" })
   })
 })

@@ -36,18 +36,18 @@ describe.each([
   ['rotate', 5, 20],
   ['adopt', 5, 20],
   ['one-replaced', 5, 20],
-] as const)('%s, with one agent', (story, records, commits) => {
+] as const)('crashes in story %s', (story, records, commits) => {
   const hosts = (story === 'one-replaced' ? ['s1', 's4'] : ['s1', 's2', 's3', 'w1']).flatMap((name) => [
     [name, 'process'] as const,
     [name, 'power'] as const,
   ])
-  it.each(hosts)('%s: the %s goes before and after each record of the journal', async (name, what) => {
+  it.each(hosts)('converges when host %s loses its %s before or after any journal record', async (name, what) => {
     const { places, wrong } = await everywhere(story, (left) => atAppend(name, { left, what }))
     expect(wrong).toEqual([])
     expect(places).toBeGreaterThan(records)
   })
 
-  it('the coordinator is killed before and after each commit', async () => {
+  it('converges when the coordinator is killed before or after any commit', async () => {
     const { places, wrong } = await everywhere(story, atCommit)
     expect(wrong).toEqual([])
     expect(places).toBeGreaterThan(commits)

@@ -11,8 +11,8 @@ beforeAll(async () => {
 })
 afterAll(() => rmSync(held.template, { recursive: true, force: true }))
 
-describe('random schedules in which one host never comes back', () => {
-  it.each(Object.keys(STORIES))('%s', async (name) => {
+describe('random faults with one permanently lost host', () => {
+  it.each(Object.keys(STORIES))('story %s violates no invariant', async (name) => {
     const told = { template: held.template, name, disturb: ONE_GONE }
     expect(await tellShard(told, 0, 'gone')).toEqual([])
   })

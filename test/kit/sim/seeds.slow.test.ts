@@ -26,11 +26,11 @@ const SHARES = [
   ['one', 50],
 ] as const
 
-describe('random schedules', () => {
+describe('random faults', () => {
   const shards = SHARES.flatMap(([name, count]) =>
     Array.from({ length: count / SHARD }, (_, part): [string, number] => [name, part * SHARD]),
   )
-  it.each(shards)('%s, from seed %i on', async (name, first) => {
+  it.each(shards)('story %s violates no invariant for the batch of seeds starting at %i', async (name, first) => {
     const told = { template: held.template, name, disturb: BY_DICE }
     expect(await tellShard(told, first, 'dice')).toEqual([])
   })

@@ -32,13 +32,13 @@ const told = async (name: string, seed: number, disturb?: Disturbance): Promise<
 const again = (name: string, seed: number): string =>
   `told again by: node test/kit/sim/main.ts ${name} ${String(seed)}`
 
-it('the same seed tells the same story, and nobody asks anything where nothing is in the way', async () => {
+it('a story is deterministic for a seed, and needs no operator attention without faults', async () => {
   const [one, two] = [await told('three', 3), await told('three', 3)]
   expect([one.faults, one.asked]).toEqual([[], []])
   expect(one.trace).toEqual(two.trace)
 })
 
-describe('whatever happens, it comes to the same cluster', () => {
+describe('random faults', () => {
   const seeds = [
     ...Array.from({ length: 2 }, (_, seed): [string, number] => ['three', seed]),
     ...[...Array(2).keys()].map((seed): [string, number] => ['one-to-three', seed]),
@@ -58,26 +58,26 @@ describe('whatever happens, it comes to the same cluster', () => {
     // With this seed, the worker is partitioned before it has reported its inventory.
     ['one', 20] as [string, number],
   ]
-  it.each(seeds)('%s, seed %i', async (name, seed) => {
+  it.each(seeds)('story %s converges to the spec with seed %i', async (name, seed) => {
     const { faults } = await told(name, seed, BY_DICE)
     expect({ faults, again: again(name, seed) }).toEqual({ faults: [], again: again(name, seed) })
   })
 })
 
-describe('killed in the middle', () => {
+describe('crashes during a run', () => {
   it.each([
     ['s1', 'process', 33],
     ['s2', 'process', 25],
     ['s1', 'power', 30],
     ['s2', 'power', 24],
     ['w1', 'power', 26],
-  ] as const)('%s: %s at call %i of the journal hook', async (name, what, left) => {
+  ] as const)('converges when host %s loses its %s at journal hook call %i', async (name, what, left) => {
     const { faults, isSprung } = await told('three-and-one', 0, atAppend(name, { left, what }))
     expect([faults, isSprung]).toEqual([[], true])
   })
 
   it.each(['initialise', 'move', 'add', 'promote'] as const)(
-    'the power of a server goes a moment after: %s',
+    'converges when a server loses power just after the %s event',
     async (what) => {
       const { faults } = await told(
         what === 'initialise' ? 'one-to-three' : 'sqlite-to-three',
@@ -88,20 +88,20 @@ describe('killed in the middle', () => {
     },
   )
 
-  it.each([30, 80])('the coordinator at call %i of the commit hook', async (left) => {
+  it.each([30, 80])('converges when the coordinator is killed at commit hook call %i', async (left) => {
     const { faults, isSprung } = await told('three-and-one', 0, atCommit(left))
     expect([faults, isSprung]).toEqual([[], true])
   })
 })
 
-describe('a host that never comes back', () => {
+describe('a permanently lost host', () => {
   it.each([
     ['one', 1],
     // With this seed, another agent's start times out just as its Node appears, and then its token changes.
     ['three', 19],
     // With this seed, an agent is lost before it is adopted.
     ['adopt', 30],
-  ] as const)('harms nobody else, and the cluster can be given up: %s, seed %i', async (name, seed) => {
+  ] as const)("doesn't affect other hosts, and the cluster can still be deleted (story %s, seed %i)", async (name, seed) => {
     const { faults } = await told(name, seed, ONE_GONE)
     expect({ faults, again: `${again(name, seed)} gone` }).toEqual({
       faults: [],
@@ -109,13 +109,13 @@ describe('a host that never comes back', () => {
     })
   })
 
-  it('in the middle of an upload stops no backups', async () => {
+  it("doesn't block backups when it is lost during an upload", async () => {
     const { faults, trace } = await told('rotate', 0, afterDeed('upload', 100, true))
     expect(faults).toEqual([])
     expect(trace.join('\n')).toMatch(/never comes back[^]*has uploaded a snapshot/)
   })
 
-  it('as a learner is taken out, and the next server joins', async () => {
+  it('is removed from etcd when it is lost as a learner, and the next server joins', async () => {
     const { faults, trace, asked } = await told('three-and-one', 0, afterDeed('add', 100, true))
     expect(faults).toEqual([])
     const [, removed, votes] = /s2 is removed([^]*)etcd: (s3 votes)/.exec(trace.join('\n')) ?? []
@@ -126,8 +126,8 @@ describe('a host that never comes back', () => {
   })
 })
 
-describe('back to a snapshot', () => {
-  it('while those that are to join it anew hear each other but not the coordinator: theirs and the new cluster are never there side by side', async () => {
+describe('restore from a snapshot', () => {
+  it('never runs the old and the restored cluster at once while the other servers are partitioned from the coordinator', async () => {
     const { faults, asked, seconds } = await told('three-back', 0, cutOff(['s1', 's3'], 240_000))
     expect([faults, asked]).toEqual([[], []])
     expect(seconds).toBeGreaterThan(240)

@@ -11,16 +11,16 @@ it.each([
   ['/api/v1/namespaces/kube-system', '/registry/namespaces/kube-system'],
   ['/api/v1/namespaces/kube-system/secrets/x', '/registry/secrets/kube-system/x'],
   ['/apis/coordination.k8s.io/v1/namespaces/a/leases', '/registry/leases/a/'],
-])('%s is kept at %s', (path, key) => {
+])('stores API path %s under key %s', (path, key) => {
   const target = parseTarget(path)
   expect(target === undefined ? undefined : storeKey(target)).toBe(key)
 })
 
-it.each(['/api/v1/nosuch', '/api/v1/namespaces/a/nodes', '/apis/made/up'])('%s is no resource', (path) => {
+it.each(['/api/v1/nosuch', '/api/v1/namespaces/a/nodes', '/apis/made/up'])('%s is not a known resource path', (path) => {
   expect(parseTarget(path)).toBeUndefined()
 })
 
-it('merges as RFC 7386 says', () => {
+it('mergePatch follows RFC 7386', () => {
   expect(mergePatch({ a: { b: 1, c: 2 }, d: [1] }, { a: { b: null, e: 3 }, d: [2] })).toEqual({
     a: { c: 2, e: 3 },
     d: [2],
@@ -51,7 +51,7 @@ function memory(): Datastore {
   }
 }
 
-describe('objects', () => {
+describe('object API', () => {
   const objects = makeObjects(memory())
   const ask = (method: string, path: string, body: unknown = null): Promise<Reply> => {
     const url = new URL(path, 'https://k3s')
@@ -68,7 +68,7 @@ describe('objects', () => {
     return answerObject(objects, target, call)
   }
 
-  it('are made once, read, listed by label, patched and removed', async () => {
+  it('creates an object once, then reads, lists by label, patches and deletes it', async () => {
     const made = await ask('POST', '/api/v1/nodes', { metadata: { name: 'p1', labels: { a: '1' } } })
     expect([made.status, (await ask('POST', '/api/v1/nodes', { metadata: { name: 'p1' } })).status]).toEqual([
       201, 409,
@@ -84,7 +84,7 @@ describe('objects', () => {
     expect((await ask('DELETE', '/api/v1/nodes/p1')).status).toBe(404)
   })
 
-  it('keep uid and creation time over every change', async () => {
+  it('preserves the UID when an object is replaced', async () => {
     const uid = (reply: Reply): string => /"uid":"([^"]+)"/.exec(reply.body)?.[1] ?? ''
     const made = await ask('POST', '/api/v1/nodes', { metadata: { name: 'p2' } })
     expect(uid(await ask('PUT', '/api/v1/nodes/p2', { metadata: { name: 'p2', uid: 'forged' } }))).toBe(

@@ -29,8 +29,8 @@ function trial(): Trial {
   }
 }
 
-describe('files', () => {
-  it('are read in the order of their names, the last value wins, + appends', () => {
+describe('k3s config files', () => {
+  it('are merged in name order: the last value wins, and + appends', () => {
     const { put, read } = trial()
     put('config.yaml', 'node-name: a\nnode-label: [x=1]\n')
     put('config.yaml.d/20.yaml', 'node-name: c\nnode-label+: [y=2]\n')
@@ -40,20 +40,20 @@ describe('files', () => {
     expect(read().all('node-label')).toEqual(['x=1', 'y=2'])
   })
 
-  it('may be drop-ins alone', () => {
+  it('drop-ins work without a config.yaml', () => {
     const { put, read } = trial()
     put('config.yaml.d/10.yaml', 'protect-kernel-defaults: true\n')
     expect(read().on('protect-kernel-defaults')).toBe(true)
   })
 
-  it('lose a whole list where a later file has it without +', () => {
+  it('a later file replaces a list unless its key ends in +', () => {
     const { put, read } = trial()
     put('config.yaml', 'disable: [traefik, servicelb]\n')
     put('config.yaml.d/10.yaml', 'disable: coredns\n')
     expect(read().all('disable')).toEqual(['coredns'])
   })
 
-  it('are warned about for a key that the command does not know', () => {
+  it('an unknown key logs a warning and is skipped', () => {
     const { put, read, said } = trial()
     put('config.yaml', 'nosuch: 1\nnode-name: a\n')
     expect(read().one('node-name')).toBe('a')
@@ -70,7 +70,7 @@ describe('files', () => {
       '- a\n- b\n',
       'yaml: unmarshal errors:\n  line 1: cannot unmarshal !!str `a` into yaml.MapItem\n  line 2: cannot unmarshal !!str `b` into yaml.MapItem',
     ],
-  ])('%j ends with the words of the YAML reader', (text, message) => {
+  ])("invalid YAML %j fails with Go's error message", (text, message) => {
     const { put, read } = trial()
     put('config.yaml', text)
     expect(() => read()).toThrow(message)
@@ -78,7 +78,7 @@ describe('files', () => {
 })
 
 describe('command line and environment', () => {
-  it('the command line wins over a file, the environment stands behind both', () => {
+  it('the command line overrides files, and both override the environment', () => {
     const { put, read } = trial()
     put('config.yaml', 'node-name: file\n')
     expect(read(['--node-name', 'line'], { K3S_NODE_NAME: 'env' }).one('node-name')).toBe('line')
@@ -86,13 +86,13 @@ describe('command line and environment', () => {
     expect(read([], { K3S_TOKEN: 'env' }).one('token')).toBe('env')
   })
 
-  it('a list on the command line adds to the list of the files', () => {
+  it('a command-line list appends to the list from files', () => {
     const { put, read } = trial()
     put('config.yaml', 'node-label: [file=1]\n')
     expect(read(['--node-label', 'line=1']).all('node-label')).toEqual(['file=1', 'line=1'])
   })
 
-  it('takes -s, --flag=value, switches, and refuses what it does not know', () => {
+  it('parses short flags, --flag=value and switches, and rejects unknown flags', () => {
     const { read } = trial()
     const options = read(['-s', 'https://a:6443', '--node-ip=10.0.0.1', '--cluster-init'])
     expect([options.one('server'), options.one('node-ip'), options.on('cluster-init')]).toEqual([
@@ -104,7 +104,7 @@ describe('command line and environment', () => {
     expect(() => read(['--node-name'])).toThrow('flag needs an argument: --node-name')
   })
 
-  it('shows everything but the secrets', () => {
+  it('masks secrets in the node-args output', () => {
     const { put, read } = trial()
     put('config.yaml', 'token: hush\nnode-ip: 10.0.0.1\n')
     expect(read(['--agent-token', 'hush']).shown).toEqual([

@@ -11,7 +11,7 @@ const newFolder = (): string => {
   return folder
 }
 
-it('keeps the newest value of each key over a new opening, in WAL mode', async () => {
+it('persists the latest value of each key across a reopen, in WAL mode', async () => {
   const folder = newFolder()
   const store = await openSqlite(folder, () => undefined)
   await store.put('/registry/a/1', 'one')
@@ -29,7 +29,7 @@ it('keeps the newest value of each key over a new opening, in WAL mode', async (
   again.close()
 })
 
-it('writes over a revision only where it is still the newest', async () => {
+it("a conditional write succeeds only against the key's current revision", async () => {
   const store = await openSqlite(newFolder(), () => undefined)
   const first = await store.put('/registry/a', 'one', 0)
   expect(await store.put('/registry/a', 'other', 0)).toBeUndefined()
@@ -39,7 +39,7 @@ it('writes over a revision only where it is still the newest', async () => {
   store.close()
 })
 
-it('seals bootstrap data under the token alone', () => {
+it('bootstrap data can only be decrypted with the same token', () => {
   const sealed = seal('secret', 'the authorities')
   expect(unseal('secret', sealed)).toBe('the authorities')
   expect(() => unseal('other', sealed)).toThrow(/authenticate/)

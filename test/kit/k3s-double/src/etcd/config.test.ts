@@ -16,7 +16,7 @@ const optionsOf = (given: readonly string[]): Options => ({
   shown: [],
 })
 
-it('takes numbers and truths of etcd-arg for what they are', () => {
+it('parses numbers and booleans in etcd-arg', () => {
   expect(etcdArguments(optionsOf(['heartbeat-interval=100', '--pre-vote=true', 'log-level=warn']))).toEqual({
     'heartbeat-interval': 100,
     'pre-vote': true,
@@ -24,7 +24,7 @@ it('takes numbers and truths of etcd-arg for what they are', () => {
   })
 })
 
-it('writes a configuration in which etcd-arg wins, for a member whose name is kept', () => {
+it('writes a config with a stable member name, in which etcd-arg overrides the defaults', () => {
   const root = mkdtempSync(join(tmpdir(), 'etcd-config-'))
   onTestFinished(() => rmSync(root, { recursive: true, force: true }))
   const paths = makePaths(root, '/var/lib/rancher/k3s')

@@ -16,13 +16,13 @@ const learner: Member = {
   isLearner: true,
 }
 
-it('prints ids as bare numbers, and leaves out what is empty or false', () => {
+it('formats member IDs as bare numbers and omits empty or false fields', () => {
   expect(infoText([voter, learner])).toBe(
     '{"members":[{"ID":11757004636526054976,"name":"p1-56d8ffb8","peerURLs":["https://192.168.20.21:2380"],"clientURLs":["https://192.168.20.21:2379"]},' +
       '{"ID":8245645759233721186,"peerURLs":["https://192.168.20.23:2380"],"isLearner":true}]}\n',
   )
 })
 
-it('reads back every digit of an id', () => {
+it('parses 64-bit member IDs without losing precision', () => {
   expect(readInfo(infoText([voter, learner]))).toEqual([voter, learner])
 })

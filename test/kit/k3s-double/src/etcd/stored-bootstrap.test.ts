@@ -12,7 +12,7 @@ const record = (key: string, value: string, changed = 2): Buffer =>
     Buffer.from(value),
   ])
 
-it('finds every bootstrap record between other bytes, with a value longer than a page', () => {
+it('finds all bootstrap records among other bytes, including a value longer than a page', () => {
   const long = 'salt:'.padEnd(9000, 'A')
   const bytes = Buffer.concat([
     Buffer.alloc(5000, 7),
@@ -26,7 +26,7 @@ it('finds every bootstrap record between other bytes, with a value longer than a
   ])
 })
 
-it('takes a record without a value for an empty one', () => {
+it('treats a record without a value as empty', () => {
   expect(
     bootstrapRecords(
       Buffer.concat([
@@ -38,7 +38,7 @@ it('takes a record without a value for an empty one', () => {
   ).toEqual([{ key: '/bootstrap/0123456789ab', value: '' }])
 })
 
-it('has the newest of a key first, wherever it lies', () => {
+it('returns the newest record of a key first, regardless of its position', () => {
   const key = '/bootstrap/0123456789ab'
   const bytes = Buffer.concat([record(key, 'old', 2), record(key, 'new', 9), record(key, 'between', 5)])
   expect(bootstrapRecords(bytes).map(({ value }) => value)).toEqual(['new', 'between', 'old'])

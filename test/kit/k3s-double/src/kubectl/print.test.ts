@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { readGiven } from './arguments.ts'
 import { age, jsonPath, nodeTable, printJson, table } from './print.ts'
 
-it('reads words, flags and switches', () => {
+it('parses positional arguments, flags and switches', () => {
   const { words, flags } = readGiven([
     'get',
     'nodes',
@@ -31,7 +31,7 @@ it.each([
   [3600, '60m'],
   [86_400, '24h'],
   [86_400 * 3, '3d'],
-])('an age of %i s is %s', (seconds, text) => {
+])('formats an age of %i s as %s', (seconds, text) => {
   const now = Date.parse('2026-11-21T00:00:00Z')
   expect(age(new Date(now - seconds * 1000).toISOString(), now)).toBe(text)
 })
@@ -50,7 +50,7 @@ it('sorts keys and joins jsonpath values', () => {
   ).toBe('a\tp\nb\tr\n')
 })
 
-it('draws the table of nodes', () => {
+it('formats the Node table like kubectl', () => {
   const node = {
     metadata: {
       name: 'p1',

@@ -6,7 +6,7 @@ import { parseLabels, parseTaints } from './node-object.ts'
 
 const options = (on: boolean): Options => ({ one: () => undefined, all: () => [], on: () => on, shown: [] })
 
-it('names each kernel value that differs, and only with protect-kernel-defaults', () => {
+it('reports each wrong sysctl value, but only with protect-kernel-defaults', () => {
   const right = new Map(KERNEL_DEFAULTS.map(([flag, wanted]) => [`/proc/sys/${flag}`, `${wanted}\n`]))
   const read = (file: string): string | undefined => (file.endsWith('/panic') ? '0\n' : right.get(file))
   expect(kernelFaults(options(true), read)).toEqual([
@@ -16,7 +16,7 @@ it('names each kernel value that differs, and only with protect-kernel-defaults'
   expect(kernelFaults(options(false), read)).toEqual([])
 })
 
-it('lets a node label itself only outside of the reserved names', () => {
+it('refuses node labels in the reserved Kubernetes namespaces', () => {
   expect(
     refusedLabels([
       'a=1',
@@ -46,7 +46,7 @@ it('finds the device of the default route with the lowest metric', () => {
   expect(defaultDevice(head)).toBeUndefined()
 })
 
-it('reads labels and taints as k3s writes them', () => {
+it('parses labels and taints in the k3s syntax', () => {
   expect(parseLabels(['a=b=c', 'd', ''])).toEqual({ a: 'b=c', d: '' })
   expect(parseTaints(['k=v:NoSchedule', 'k:NoExecute'])).toEqual([
     { key: 'k', value: 'v', effect: 'NoSchedule' },
