@@ -7,7 +7,10 @@ import type { Row } from './row.ts'
 
 const NAMES = [...SERVERS, ...AGENTS]
 
-/** Three servers and two agents that somebody made are taken over: how long it takes, and who restarts. */
+/**
+ * Measures the adoption of a manually installed cluster of three servers and two agents: how long it takes
+ * and how many nodes restart.
+ */
 export const measureAdopted = (): Promise<readonly Row[]> =>
   onSite('three servers and two agents taken over', { name: 'bench-adopted', hosts: NAMES }, measure)
 

@@ -18,7 +18,10 @@ const STARTS = 3
 const SETTLE_MS = 20_000
 const MINUTE_MS = 60_000
 
-/** The product's own bundle, with folders of this bench where a host has /etc/drover and /var/lib/drover. */
+/**
+ * Entry point for the real agent bundle, with the benchmark's directories in place of /etc/drover and
+ * /var/lib/drover.
+ */
 const entry = (paths: object): string => `
   import { dispatch } from './main/dispatch.ts'
   import { run } from './main/run.ts'
@@ -32,7 +35,7 @@ const medianOf = (children: readonly ChildProcess[]): Memory => {
   }
 }
 
-/** Memory of a script that does nothing, on the same Node. */
+/** Measures the memory of an empty script on the same Node.js binary, as a baseline. */
 const measureEmpty = async (node: string, folder: string, options: readonly string[]): Promise<Memory> => {
   const script = join(folder, 'empty.cjs')
   writeFileSync(script, 'setInterval(() => undefined, 60_000)\n')
@@ -50,7 +53,7 @@ type Place = {
   readonly coordinator: CoordinatorHalf
 }
 
-/** Bundles an agent for a folder of its own and resolves with its command line. */
+/** Bundles an agent that uses its own directory, and returns its command line. */
 const layAgent = async (
   { node, folder, unit, coordinator }: Place,
   name: string,
@@ -77,7 +80,7 @@ const layAgent = async (
 
 type Started = { readonly child: ChildProcess; readonly ms: number }
 
-/** Starts an agent and resolves with it and the time until its first message had been verified. */
+/** Starts an agent. Returns the process and the time until the coordinator verified its first message. */
 const startAgent = async (
   { coordinator, unit }: Place,
   [file, ...args]: readonly [string, ...string[]],
@@ -91,12 +94,12 @@ const startAgent = async (
 }
 
 /**
- * Memory, processor time over a minute and time to the first frame of three agents against three empty Nodes.
- * Takes two minutes.
+ * Measures memory, CPU time per minute and time to the first frame for three idle agents, against three empty
+ * Node.js processes. Takes two minutes.
  */
 export const measureAgentAtRest = (): Promise<readonly Row[]> => measureAgents('at rest')
 
-/** The same under a name that says in what they are at rest. */
+/** Runs the idle-agent measurement. `label` describes the agents' situation in the row names. */
 export const measureAgents = async (words: string): Promise<readonly Row[]> => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-bench-'))
   const coordinator = await startCoordinatorHalf()
@@ -122,8 +125,8 @@ const emptyRow = (options: string, { resident, anonymous }: Memory): Row => ({
 })
 
 /**
- * What the programs hold that an agent started: the one that follows the kernel's firewall, where there are
- * rules to look after.
+ * Returns the resident memory of the agents' child processes. An agent that manages firewall rules starts one
+ * to monitor the kernel's ruleset.
  */
 const followersOf = (agents: readonly ChildProcess[]): readonly number[] =>
   agents.flatMap((child) => {
@@ -140,7 +143,7 @@ const measure = async (
   const times: number[] = []
   for (const name of PROCESSES) {
     const command = await layAgent(place, String(name))
-    // The first start enrols and makes keys; the others are what a boot is like.
+    // The first start enrols the host and generates keys. Only later starts resemble a boot.
     await end((await startAgent(place, command)).child)
     for (let start = 0; start < STARTS; start += 1) {
       const { child, ms } = await startAgent(place, command)

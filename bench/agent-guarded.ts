@@ -3,8 +3,8 @@ import { fileURLToPath } from 'node:url'
 import type { Row } from './row.ts'
 
 /**
- * The agent at rest on a host whose firewall it looks after and whose snapshots it takes on schedule; in
- * namespaces of its own. Takes three minutes.
+ * Measures an idle agent that manages a firewall and a snapshot schedule. Runs in separate namespaces and
+ * takes three minutes.
  */
 export const measureAgentGuarded = async (): Promise<readonly Row[]> => {
   const script = fileURLToPath(new URL('firewall/guarded-host.ts', import.meta.url))

@@ -29,8 +29,9 @@ const SIZE = 1_000_000_000
 const REQUIRE = "import{createRequire}from'node:module';const require=createRequire(import.meta.url);"
 
 /**
- * A snapshot of 1 GB is brought by the step itself, in a process of its own, to a whole coordinator over TLS:
- * what memory that takes beyond the process at rest, and what is sent again when it is killed at the half.
+ * Measures the upload of a 1 GB snapshot by the real step, in its own process, to a full coordinator over
+ * TLS. Reports the extra memory over the idle process, and the bytes sent after the upload is killed halfway
+ * and resumed.
  */
 export const measureCopy = async (): Promise<readonly Row[]> => {
   const root = mkdtempSync(join(tmpdir(), 'drover-bench-copy-'))
@@ -110,7 +111,7 @@ const putSnapshot = (root: string, name: string): Snapshot => {
   return snapshot
 }
 
-/** Bytes of the copy that is under way. */
+/** Returns the size in bytes of the upload in progress. */
 const halfOf = ({ context }: TestCoordinator): number => {
   const folder = join(context.home.snapshots, 'home')
   const name = readdirSync(folder).find((one) => one.endsWith('.part'))
@@ -120,8 +121,8 @@ const halfOf = ({ context }: TestCoordinator): number => {
 type Brought = CopyDone & { readonly peak: number; readonly ms: number }
 
 /**
- * Runs the step in a process of its own, looking at its memory every 10 ms; it is killed as soon as
- * `isEnough`.
+ * Runs the upload step in a child process and samples its memory every 10 ms. Kills it as soon as
+ * `shouldKill` returns true.
  */
 const bring = (program: string, job: CopyJob, isEnough: () => boolean): Promise<Brought> =>
   new Promise((resolve, reject) => {
@@ -152,8 +153,8 @@ const bring = (program: string, job: CopyJob, isEnough: () => boolean): Promise<
 
 const memoryNow = (child: ChildProcess): number => {
   try {
-    return memoryOf(pidOf(child)).anonymous || 0 // NaN of one that is ending
+    return memoryOf(pidOf(child)).anonymous || 0 // NaN while the process is exiting
   } catch {
-    return 0 // it has just ended
+    return 0 // the process has just exited
   }
 }

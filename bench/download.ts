@@ -17,8 +17,8 @@ const WAYS = ['xz', 'gz'] as const
 type Parts = Omit<Parameters<typeof agentArchive>[0], 'arch' | 'runtime'>
 
 /**
- * Size of the agent's archive by architecture and compressor. Packing Node takes minutes, so only what `npm
- * run package` has left in its cache is put together again here, with the agent as it is now.
+ * Measures the size of the agent archive for each architecture and compression. Compressing Node.js takes
+ * minutes, so this combines the current agent with whatever `npm run package` has cached.
  */
 export const measureDownload = async (): Promise<readonly Row[]> => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-bench-'))
@@ -49,7 +49,10 @@ const rowOf = async (parts: Parts, arch: Arch, way: (typeof WAYS)[number]): Prom
   return { ...named, value: megabytes(made.size / 1e6) }
 }
 
-/** Whether the cache holds Node for an architecture, packed in a way: by the hash of its piece of the archive. */
+/**
+ * Checks whether the cache holds a compressed Node.js for this architecture and compression. Entries are
+ * keyed by the hash of the tar entry's body.
+ */
 const isPacked = (arch: Arch, way: (typeof WAYS)[number]): boolean => {
   const { version } = lockedNode(readFileSync(join(root, 'pnpm-lock.yaml'), 'utf8'), arch)
   const node = join(cache, `node-${version}-${arch}`, 'node')

@@ -24,8 +24,8 @@ const pathRow = (
 }
 
 /**
- * The firewall's transactions with 1,000 members in a network namespace of their own, and what a packet pays
- * for the table.
+ * Measures firewall transactions with 1,000 members in a separate network namespace, and the per-packet
+ * overhead of Drover's nftables table.
  */
 export const measureFirewall = async (): Promise<readonly Row[]> => {
   const script = fileURLToPath(new URL('firewall/in-namespace.ts', import.meta.url))

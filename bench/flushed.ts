@@ -12,7 +12,7 @@ import { median, type Row } from './row.ts'
 const NAME = 'firewall: back after somebody flushes all rules'
 const [FLUSHES, EVERY_MS] = [11, 5_000]
 
-/** How long a lab host is without its rules. */
+/** Measures how long a lab host is without its firewall rules after the ruleset is flushed. */
 export const measureFlushed = async (): Promise<readonly Row[]> => {
   const missing = missingForLab().map(({ how }) => how)
   if (missing.length > 0) return [{ name: NAME, value: `no lab here: ${missing.join('; ')}` }]

@@ -19,12 +19,14 @@ servers: { names: [${NAMES.slice(0, count).join(', ')}] }
 options: { disable: [traefik, servicelb] }
 `
 
-/** How long it took from one server to three, and the longest gap of the first one's API meanwhile. */
+/**
+ * The time to grow from one server to three, and the longest API outage on the first server during that time.
+ */
 type Seen = { readonly seconds: number; readonly apiGap: number }
 
 /**
- * One server on SQLite to three on etcd: by Drover, then three others of the same lab by a script that copies
- * the datastore first.
+ * Measures growing from one SQLite server to three etcd servers. Drover goes first. Then a manual script,
+ * which copies the datastore first, does the same on three other hosts of the same lab.
  */
 export const measureGrown = (): Promise<readonly Row[]> =>
   onSite('SQLite to three servers', { name: 'bench-grown', hosts: [...NAMES, ...NAMES.map(twinOf)] }, measure)
@@ -71,7 +73,7 @@ const watched = async (
   if (server === undefined) throw new Error('there are no hosts')
   const probe = startProbe(site, server, { kubeconfig: await adminOf(site, server), mode: 'read' })
   try {
-    await until('a first answer', () => (probe.times.length > 0 ? true : null)) // a gap is one between two answers
+    await until('a first answer', () => (probe.times.length > 0 ? true : null)) // a gap is measured between two responses
     const began = performance.now()
     await work()
     return { seconds: (performance.now() - began) / 1000, apiGap: longestGap(probe.times, Date.now()) / 1000 }

@@ -3,16 +3,13 @@ import { createHash, randomBytes } from 'node:crypto'
 import type { Site } from '../test/lab/drover/site.ts'
 import type { Host } from '../test/lab/host.ts'
 
-/**
- * What a careful person has ready before the script starts: where the binary is and what it must hash to, and
- * a token.
- */
+/** Inputs of the manual install script: the k3s binary's URL and checksum, and a cluster token. */
 export type Prepared = { readonly url: string; readonly sha256: string; readonly token: string }
 
-/** One host of the script: its role in k3s, and the text of its config.yaml. */
+/** A host that the manual script installs, with its k3s role and the contents of its config.yaml. */
 export type Part = { readonly host: Host; readonly role: 'server' | 'agent'; readonly config: string }
 
-/** The binary in the coordinator's cache, and a new token. */
+/** Returns the URL and checksum of the k3s binary in the coordinator's cache, and a new token. */
 export const prepare = ({ k3s, url }: Site): Prepared => {
   const sha256 = createHash('sha256').update(readFileSync(k3s.path)).digest('hex')
   return { url: `${url}/artifacts/sha256/${sha256}`, sha256, token: randomBytes(16).toString('hex') }
@@ -20,7 +17,7 @@ export const prepare = ({ k3s, url }: Site): Prepared => {
 
 const unit = (role: Part['role']): string => (role === 'server' ? 'k3s' : 'k3s-agent')
 
-/** The download, checked before it is put in its place. */
+/** Shell commands that download k3s and verify its checksum before installing it. */
 const install = ({ url, sha256 }: Prepared): string => `
 if command -v curl >/dev/null; then curl -fsSk -o /usr/local/bin/k3s.new '${url}'
 else wget -q --no-check-certificate -O /usr/local/bin/k3s.new '${url}'; fi
@@ -65,14 +62,14 @@ systemctl enable -q ${unit(role)}
 systemctl start --no-block ${unit(role)}
 `
 
-/** Waits, on the server, until a Node is Ready; k3s may not answer yet. */
+/** Shell commands for a server that wait until a Node is Ready. They tolerate an API that isn't up yet. */
 const awaitReady = (node: string): string => `
 until k3s kubectl get node '${node}' --no-headers 2>/dev/null | grep -qw Ready; do sleep 0.2; done
 `
 
 /**
- * Takes a server that runs on SQLite to etcd: stopped, copied, started with other settings; resolves when its
- * Node is Ready.
+ * Migrates a server from SQLite to etcd: stops k3s, copies its data and starts it with the new config.
+ * Resolves when its Node is Ready.
  */
 export const toEtcdByHand = async (server: Part): Promise<void> => {
   await server.host.must(
@@ -89,7 +86,7 @@ ${awaitReady(server.host.name)}`,
   )
 }
 
-/** Joins hosts to a server that runs, one after the other; resolves when all Nodes are Ready. */
+/** Joins hosts to a running server one at a time. Resolves when all Nodes are Ready. */
 export const joinByHand = async (server: Part, parts: readonly Part[], prepared: Prepared): Promise<void> => {
   for (const part of parts) {
     await part.host.must(`${install(prepared)}${configure(part, prepared)}`, { timeoutMs: 600_000 })
@@ -98,16 +95,16 @@ export const joinByHand = async (server: Part, parts: readonly Part[], prepared:
 }
 
 /**
- * Makes a cluster as a script over ssh does, the first server first, then one host after the other; resolves
- * when all Nodes are Ready.
+ * Installs a cluster the way a script over SSH would: the first server, then the other hosts one at a time.
+ * Resolves when all Nodes are Ready.
  */
 export const byHand = (parts: readonly [Part, ...Part[]], prepared: Prepared): Promise<void> =>
   joinByHand(parts[0], parts, prepared)
 
 /**
- * Takes a cluster that runs to another k3s as its documentation says: a snapshot, then one host after the
- * other, each awaited until its Node is Ready with that version; resolves when all are, with the ms that the
- * restarts alone took. For that k3s unpacks itself before, and not as it starts.
+ * Upgrades a running cluster as the k3s docs describe: takes a snapshot, then upgrades one host at a time and
+ * waits until its Node is Ready at the new version. Returns the milliseconds spent on restarts alone. To
+ * isolate that time, k3s is made to unpack itself before each restart.
  */
 export const upgradeByHand = async (
   parts: readonly [Pick<Part, 'host' | 'role'>, ...Pick<Part, 'host' | 'role'>[]],

@@ -16,13 +16,13 @@ import { heard, startPart } from './sessions/parts.ts'
 import { startShipped } from './sessions/shipped.ts'
 
 const CLUSTERS = 333
-/** As agents do. */
+/** The interval at which real agents report facts. */
 const FACTS_EVERY_MS = 30_000
 const SETTLE_MS = 30_000
 const YEAR = 365 * 86_400_000
 const TIMES = 200
 const HOSTS_GIVE_WAY = 10
-/** Nobody else gets back what they gave way. */
+/** Only root can raise a process's priority again after lowering it. */
 const IS_ROOT = process.getuid?.() === 0
 const ROUTES = [
   '/api/v1/clusters',
@@ -34,7 +34,7 @@ const ROUTES = [
 
 type Fleet = { readonly root: string; readonly made: readonly Made[] }
 
-/** A folder in which a coordinator has lived for a year, up to now. */
+/** Creates a coordinator data directory with one year of history that ends now. */
 const makeFleetOfAYear = async (): Promise<Fleet> => {
   const coordinator = await startTestCoordinator({ clock: createTestClock(Date.now() - YEAR) })
   const made = await makeFleet(coordinator, CLUSTERS)
@@ -73,8 +73,9 @@ const rowOf = async (parts: Parts, path: string): Promise<Row> => {
 }
 
 /**
- * What a year of 333 clusters with 999 hosts, all connected, costs a coordinator, and whoever asks it. The
- * hosts are machines of their own in life: here their process gives way to the others.
+ * Measures the coordinator's resource use and API latency with a year of history for 333 clusters and 999
+ * connected hosts. Real hosts are separate machines, so the process that simulates them runs at a lower
+ * priority.
  */
 export const measureHistory = async (): Promise<readonly Row[]> => {
   const { root, made } = await makeFleetOfAYear()

@@ -54,7 +54,7 @@ ${BENCHES.map(({ name, takes }) => `  ${name.padEnd(14)} ${takes}\n`).join('')}`
 
 const print = (text: string): void => void process.stdout.write(text)
 
-/** How busy the machine is with everything that runs on it: by it a reader judges the figures. */
+/** Formats the machine's load average, which a reader needs to judge the results. */
 const load = (): string =>
   loadavg()
     .map((figure) => figure.toFixed(2))

@@ -3,8 +3,8 @@ import { missingForLab } from '../test/lab/requirements.ts'
 import type { Row } from './row.ts'
 
 /**
- * Measures on bare hosts of a lab, with a coordinator and a k3s in its cache; where there can be no lab the
- * row of `title` says what is missing.
+ * Runs a measurement on fresh lab hosts, with a coordinator that has k3s cached. If this machine can't run a
+ * lab, returns one row named `title` that lists what is missing.
  */
 export const onSite = async (
   title: string,

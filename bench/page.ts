@@ -12,25 +12,31 @@ import { heard, startPart } from './sessions/parts.ts'
 type Page = Awaited<ReturnType<PageSite['tab']>>
 
 const [HOSTS, PAGES, TIMES] = [1_000, 100, 7]
-/** A day of one change every ten seconds. */
+/** The number of changes in one day, at one change every ten seconds. */
 const CHANGES = 8_640
 
 const ms = (all: readonly number[]): string => `${median(all).toFixed(0)} ms`
 
-/** Notes the first frame with each of these; at a time stamp, Chromium tells what it has spent so far. */
+/**
+ * Page script that records the first frame in which each element appears. `console.timeStamp` makes Chromium
+ * emit its metrics at that point.
+ */
 const WATCH = `for (const what of ['h1', 'table']) new MutationObserver((_, self) => {
   if (!document.querySelector(what)) return
   self.disconnect()
   requestAnimationFrame(() => { window[what + 'At'] = performance.now(); console.timeStamp(what) })
 }).observe(document, { subtree: true, childList: true, characterData: true })`
 
-/** In ms: from the document until the first frame with an element, and the script in that time. */
+/**
+ * Milliseconds from receiving the document to the first frame that shows an element, and the script time
+ * within that period.
+ */
 type Until = { readonly took: number; readonly script: number }
 type Load = { readonly sentence: Until; readonly tables: Until }
 
 const load = async (page: Page, url: string): Promise<Load> => {
   await page.goto('about:blank')
-  await wait(500) // the browser's own start of a process isn't the page's
+  await wait(500) // don't count the browser's process startup against the page
   const spent = new Map<string, number>()
   const both = new Promise((end) =>
     page.on('metrics', ({ title, metrics }) => {
@@ -46,7 +52,7 @@ const load = async (page: Page, url: string): Promise<Load> => {
   return { sentence: await until('h1'), tables: await until('table') }
 }
 
-/** Gives the words for the medians of a figure. */
+/** Loads the page several times, and returns a function that formats the medians of one timing. */
 const loads = async (page: Page, url: string): Promise<(figure: keyof Until) => string> => {
   const all: Load[] = []
   while (all.length < TIMES) all.push(await load(page, url))
@@ -87,7 +93,10 @@ const changeToScreen = async (page: Page, site: PageSite, path: string): Promise
   return { name: `page: a change among 1,000 hosts to ${path}`, value: ms(took), limit: '<= 100 ms' }
 }
 
-/** The changes come as those of another tab do. */
+/**
+ * Measures the page's memory after a day of changes, delivered over the BroadcastChannel as if from another
+ * tab.
+ */
 const memoryAfterADay = async (page: Page, site: PageSite): Promise<Row> => {
   await page.goto(site.url)
   await sees(page, /./)
@@ -112,7 +121,10 @@ const memoryAfterADay = async (page: Page, site: PageSite): Promise<Row> => {
   }
 }
 
-/** The share of a core while each host reports every 30 s, and one changes every second. */
+/**
+ * Measures CPU use, in percent of a core, while every host reports every 30 s and one host changes each
+ * second.
+ */
 const shareOfCore = async (site: PageSite): Promise<number> => {
   const [before, began] = [process.cpuUsage(), performance.now()]
   for (const [at, host] of site.hosts.entries()) {
@@ -158,7 +170,7 @@ const bringUp = async (site: PageSite, hosts: number): Promise<void> => {
   await site.until()
 }
 
-/** What the web page weighs, how soon it answers, and what it costs the coordinator. */
+/** Measures the web page's size, its response times, and the load that it puts on the coordinator. */
 export const measurePage = async (): Promise<readonly Row[]> => {
   const bytes = [...(await pageFiles()).values()].reduce(
     (sum, file) => sum + gzipSync(file, { level: 9 }).length,

@@ -37,7 +37,10 @@ const matrixOf = async (count: number, limitS: number): Promise<Row> => {
   }
 }
 
-/** Every path between so many hosts, by the agents' own prober and real sockets on the loopback network. */
+/**
+ * Measures probing every network path among 10 and among 100 hosts, using the agent's real prober and real
+ * loopback sockets.
+ */
 export const measurePaths = async (): Promise<readonly Row[]> => [
   await matrixOf(10, 5),
   await matrixOf(100, 30),

@@ -31,8 +31,8 @@ const bareHosts = (firewall?: typeof FIREWALL): PlanInput => {
 }
 
 /**
- * All hosts as they should be, but for the firewall of every one of them: none, on trial, or kept with the
- * members of a moment ago.
+ * Returns an input in which every host is up to date except for its firewall. The firewall is either missing
+ * or, with `isCommitted`, active with an outdated member list.
  */
 const guarded = (input: PlanInput, isKept: boolean): PlanInput =>
   withFacts(
@@ -53,7 +53,7 @@ const guarded = (input: PlanInput, isKept: boolean): PlanInput =>
     ),
   )
 
-/** The quickest and the median of several rounds in milliseconds, after two that warm up. */
+/** The best and median times in milliseconds, after two warm-up rounds. */
 type Times = { readonly best: number; readonly median: number }
 
 const time = (rounds: number, work: () => unknown): Times => {
@@ -74,7 +74,7 @@ const BUDGET = { limit: '<= 50 ms' } as const
 
 const timeOf = (input: PlanInput): Times => time(21, () => planCluster({ ...input }))
 
-/** As many agents as a spec may name. */
+/** A spec that names as many agents as the size limit allows. */
 const LONGEST = `cluster: home
 k3s: { version: v1.36.2+k3s1 }
 servers: { names: [one] }
@@ -114,8 +114,8 @@ const firewallRows = (): readonly Row[] => {
 }
 
 /**
- * `planCluster` for 1,000 hosts, each time with an input of its own as in every turn of the loop, at the
- * first plan, at rest and at a change of the spec, and the whole forecast of 1,000 bare hosts.
+ * Measures `planRound` for 1,000 hosts when they are new, up to date, and affected by a spec change, and
+ * `buildPlan` for 1,000 hosts. Each call gets a new input object, as it does in the reconciler.
  */
 export const measurePlanner = async (): Promise<readonly Row[]> => {
   const bare = bareHosts()

@@ -2,7 +2,7 @@ import type { ChildProcess } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs'
 import { setTimeout as wait } from 'node:timers/promises'
 
-/** What a process holds, in MB (10^6 bytes): all that is resident, and the part of it that is no file's. */
+/** Memory of a process in MB (10^6 bytes): the resident set, and the part of it that isn't file-backed. */
 export type Memory = { readonly resident: number; readonly anonymous: number }
 
 /** Reads the memory of a process from /proc/PID/status. */
@@ -13,7 +13,9 @@ export const memoryOf = (pid: number): Memory => {
   return { resident: field('VmRSS'), anonymous: field('RssAnon') }
 }
 
-/** Milliseconds that all threads of a process were on a processor; those that ended since are missing. */
+/**
+ * Returns the CPU time of all threads of a process in milliseconds. Threads that have exited aren't counted.
+ */
 export const busyOf = (pid: number): number => {
   const tasks = `/proc/${String(pid)}/task`
   return readdirSync(tasks).reduce(
@@ -22,20 +24,20 @@ export const busyOf = (pid: number): number => {
   )
 }
 
-/** Percent of one core that a process uses in the next ms. */
+/** Measures a process's CPU use over the next `ms` milliseconds, as a percentage of one core. */
 export const shareOfCore = async (pid: number, ms: number): Promise<string> => {
   const before = busyOf(pid)
   await wait(ms)
   return `${(((busyOf(pid) - before) / ms) * 100).toFixed(1)} % of a core`
 }
 
-/** The id of a child that was started; throws where it was not. */
+/** Returns the PID of a child process. Throws if the process failed to start. */
 export const pidOf = ({ pid }: ChildProcess): number => {
   if (pid === undefined) throw new Error('the process was not started')
   return pid
 }
 
-/** Ends a child and resolves when it has gone. */
+/** Kills a child process and waits for it to exit. */
 export const end = async (child: ChildProcess): Promise<void> => {
   const gone = new Promise((resolve) => void child.once('exit', resolve))
   if (child.exitCode !== null || child.signalCode !== null) return

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs'
 
-/** What the unit of a program sets: environment, and options of Node. */
+/** The environment and Node.js options that a systemd unit sets. */
 export type Unit = { readonly env: Readonly<Record<string, string>>; readonly options: readonly string[] }
 
-/** Reads what a program of the product is started with, so that a bench starts it likewise. */
+/** Reads a Drover systemd unit, so that a benchmark can start the program with the same settings. */
 export const readUnit = (name: 'drover-agent' | 'drover-coordinator'): Unit => {
   const unit = readFileSync(new URL(`../deploy/systemd/${name}.service`, import.meta.url), 'utf8')
   const words = [...unit.matchAll(/^Environment=(.*)$/gm)].flatMap(([, line = '']) => line.split(' '))

@@ -17,8 +17,9 @@ options: { disable: [coredns, local-storage, metrics-server, servicelb, traefik]
 `
 
 /**
- * A third server joins two others; then it, or another one that doesn't lead, loses its power, and the policy
- * of the spec puts a free host in its place: each time one server joins two that run.
+ * Compares joining a third server with automatically replacing a dead one. After the join, an etcd follower
+ * loses power and the spec's repair policy replaces it with a free host. In both cases one server joins two
+ * running servers.
  */
 export const measureReplaced = (): Promise<readonly Row[]> =>
   onSite('a dead server replaced by the policy', { name: 'bench-replaced', hosts: NAMES }, measure)
@@ -31,7 +32,9 @@ const apply = async (site: Site, count: number): Promise<number> => {
   return (performance.now() - began) / 1000
 }
 
-/** A server that can be spared: etcd's leader isn't lost, which costs an election besides. */
+/**
+ * Finds a server that isn't the etcd leader. Losing the leader would add an election to the measured time.
+ */
 const follower = async (site: Site): Promise<Host> => {
   const hosts = await list(site, 'hosts', HostSchema)
   const found = hosts.findLast(({ role, etcd }) => role === 'server' && etcd?.leads === false)

@@ -1,6 +1,6 @@
 /**
- * One line of the table of figures; `limit` is a budget, `ratio` compares two values of one run, `k3s` says
- * on which it ran.
+ * One row of the results table. `limit` is the budget, `ratio` compares two values from the same run, and
+ * `k3s` names the k3s that was used.
  */
 export type Row = {
   readonly name: string
@@ -10,9 +10,8 @@ export type Row = {
   readonly k3s?: string
 }
 
-/** A value with its unit. */
 export const megabytes = (value: number): string => `${value.toFixed(1)} MB`
 
-/** The middle one of an odd number of figures. */
+/** Returns the median of an odd number of values. */
 export const median = (figures: readonly number[]): number =>
   figures.toSorted((a, b) => a - b)[Math.floor(figures.length / 2)] ?? Number.NaN

@@ -11,14 +11,17 @@ import type { FromHosts, Place, ToHosts } from './sessions/messages.ts'
 import { heard, startPart } from './sessions/parts.ts'
 
 const HOSTS = 1_000
-/** A host is at rest, and heard in rounds, when nothing was sent to it for `HUB_POLICY.times.quiet`. */
+/**
+ * The hub treats a host as idle, and reads its messages in batches, once nothing has been sent to it for
+ * `HUB_POLICY.times.quiet`.
+ */
 const SETTLE_MS = HUB_POLICY.times.quiet + 15_000
 const MINUTE_MS = 60_000
 const FACTS_EVERY_MS = 30_000
 
 /**
- * A whole coordinator with 1,000 hosts over TLS on loopback: time to enrol, memory of a session, processor
- * time at rest.
+ * Measures a full coordinator with 1,000 hosts over TLS on loopback: enrolment time, memory per session and
+ * idle CPU use.
  */
 export const measureSessions = async (): Promise<readonly Row[]> => {
   const root = mkdtempSync(join(tmpdir(), 'drover-bench-'))

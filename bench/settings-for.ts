@@ -2,8 +2,8 @@ import { K3S } from '@drover/protocol'
 import type { Host } from '../test/lab/host.ts'
 
 /**
- * Drover's settings of one host with the names and addresses of others in place of its own, and with one
- * token in place of its two.
+ * Adapts a k3s config that Drover rendered for use on other hosts. Replaces the names and addresses, and uses
+ * one token file instead of Drover's two.
  */
 export const settingsFor = (pairs: readonly (readonly [from: Host, to: Host])[], text: string): string =>
   pairs
@@ -14,8 +14,11 @@ export const settingsFor = (pairs: readonly (readonly [from: Host, to: Host])[],
     .replaceAll(K3S.serverToken, '/etc/rancher/k3s/token')
     .replaceAll(K3S.agentToken, '/etc/rancher/k3s/token')
 
-/** With k3s's own timing for etcd. */
+/** Removes `etcd-arg` from a k3s config, so that etcd uses k3s's default timing. */
 export const ownTiming = (text: string): string => text.replace(/^"?etcd-arg"?:.*\n(?:^[ -].*\n)*/m, '')
 
-/** As the first server has them before there is any other: Drover names a peer to it once there is one. */
+/**
+ * Replaces `server:` with `cluster-init: true`. Drover points the first server at a peer once one exists, but
+ * a manual install starts without peers.
+ */
 export const ofFirst = (text: string): string => text.replace(/^server: .*$/m, 'cluster-init: true')

@@ -2,7 +2,7 @@ import type { Row } from './row.ts'
 
 const COLUMNS = ['name', 'value', 'limit', 'ratio', 'k3s'] as const
 
-/** Rows as text, one line each, in columns; a column that no row uses is left out. */
+/** Formats rows as aligned text columns. Omits columns that no row uses. */
 export const tableOf = (rows: readonly Row[]): string => {
   const used = COLUMNS.filter((column) => rows.some((row) => row[column] !== undefined))
   const lines = [

@@ -21,7 +21,7 @@ const NAMES = ['drover-1', 'drover-2', 'drover-3', 'drover-4', 'drover-5'] as co
 const SERVERS = 3
 const twinOf = (name: string): string => name.replace('drover', 'hand')
 
-/** What was seen of one way to three servers and two agents. */
+/** The measurements from one installation of three servers and two agents. */
 type Seen = {
   readonly seconds: number
   readonly twoVoters: number
@@ -30,9 +30,9 @@ type Seen = {
 }
 
 /**
- * Five bare hosts to three servers and two agents, all Ready: by Drover, then five others of the same lab by
- * a script, with the same binary from the same place; each time the API is asked every 100 ms, and at the end
- * the leader loses its power.
+ * Measures turning five fresh hosts into three servers and two agents, all Ready. Drover goes first, then a
+ * manual script does the same on five other hosts of the lab, with the same binary from the same URL. Both
+ * times the API is polled every 100 ms, and at the end the etcd leader loses power.
  */
 export const measureThreeServers = (): Promise<readonly Row[]> =>
   onSite(
@@ -70,8 +70,8 @@ const byDrover = (site: Site): Promise<string> =>
   )
 
 /**
- * Which server went first is told by the agents' settings, which name it; the script has k3s's own timing for
- * etcd.
+ * Builds the manual script's node list, with k3s's default etcd timing. The first server is the one that the
+ * agents' config points to.
  */
 const partsOf = (
   hosts: readonly Host[],
@@ -112,7 +112,7 @@ const watched = async (site: Site, hosts: readonly Host[], work: () => Promise<u
     const { admin, probe } = await probing
     const apiGap = longestGap(probe.times, Date.now()) / 1000
     probe.stop()
-    // The first server whose list shows it counts: one that has just joined answers late.
+    // Use the earliest reading from any server, because a server that has just joined responds late.
     const twoVoters = secondsAt(
       voters.flatMap(({ counts }) => counts).toSorted((a, b) => a.at - b.at),
       2,
@@ -124,8 +124,8 @@ const watched = async (site: Site, hosts: readonly Host[], work: () => Promise<u
 }
 
 /**
- * Looks four times a second whether nothing but Drover is waited for; the share of the looks at which it was
- * so.
+ * Samples four times a second whether the run is waiting only on Drover itself. `stop` returns the fraction
+ * of samples in which it was.
  */
 const ownShare = (site: Site): { readonly stop: () => number } => {
   const child = site.lab.admin.spawn([process.execPath, watchShare, join(site.place, 'profile.json')], {

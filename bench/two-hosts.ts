@@ -16,8 +16,8 @@ const seconds = async (work: () => Promise<unknown>): Promise<number> => {
 }
 
 /**
- * Two bare hosts to two Ready Nodes: by Drover, then two others of the same lab by a script, with the same
- * binary from the same place and the settings that Drover had rendered. Drover goes first, with cold caches.
+ * Measures turning two fresh hosts into two Ready Nodes. Drover goes first, with cold caches. A manual script
+ * then does the same on two other hosts of the lab, with the same binary, URL and rendered config.
  */
 export const measureTwoHosts = (): Promise<readonly Row[]> =>
   onSite(

@@ -12,9 +12,12 @@ import type { Row } from './row.ts'
 const SERVERS = ['server-1', 'server-2', 'server-3'] as const
 const AGENTS = ['agent-1', 'agent-2'] as const
 const WEB = 8088
-/** Mbit/s at which hosts download: as from the Internet, and as fast as this machine copies. */
+/** Download speeds in Mbit/s: a typical Internet link, and unlimited (null). */
 const LINKS = [100, null] as const
-/** The way back is to be as much work as the way there: no Drover runs, and k3s has to unpack itself. */
+/**
+ * Makes the manual downgrade as much work as Drover's upgrade: stops the Drover agent and forces k3s to
+ * unpack itself again.
+ */
 const AS_NEW = `systemctl stop drover-agent
 cd /var/lib/rancher/k3s/data
 if [ -L previous ]; then mv "$(readlink previous)" aside; fi`
@@ -27,7 +30,10 @@ agents: { names: [${AGENTS.join(', ')}] }
 options: { disable: [coredns, local-storage, metrics-server, servicelb, traefik] }
 `
 
-/** What was seen of one way through all hosts; gaps in ms, the longest first, one for each server. */
+/**
+ * The measurements from one rollout across all hosts. Gaps are in ms, longest first, with one write gap per
+ * server.
+ */
 type Seen = {
   readonly seconds: number
   readonly writes: readonly number[]
@@ -35,8 +41,8 @@ type Seen = {
 }
 
 /**
- * Three servers and two agents to a later k3s by Drover, then back by a person's commands, while a workload
- * of two replicas is asked and the API is written to.
+ * Measures upgrading three servers and two agents with Drover, then downgrading them with manual commands.
+ * Meanwhile, probes query a two-replica workload and write to the API.
  */
 export const measureUpgraded = async (): Promise<readonly Row[]> => {
   const rows: Row[] = []
@@ -47,7 +53,7 @@ export const measureUpgraded = async (): Promise<readonly Row[]> => {
   return rows
 }
 
-/** What comes from the coordinator, and so each download of k3s, reaches each host at this rate. */
+/** Limits traffic from the coordinator to each host, and so each k3s download, to this rate. */
 const limitDownloads = async ({ lab, url }: Site, mbit: number): Promise<void> => {
   const classes = lab
     .hosts()
@@ -65,7 +71,7 @@ const apply = (site: Site, version: string): Promise<string> =>
     timeoutMs: 1_200_000,
   })
 
-/** A replica on each agent, at a port of its host. */
+/** Starts one web replica on each agent, on a host port, and returns their addresses. */
 const openWeb = async (site: Site, server: Host): Promise<readonly string[]> => {
   const agents = AGENTS.map((name) => site.lab.host(name))
   for (const [place, on] of agents.entries())
@@ -73,7 +79,10 @@ const openWeb = async (site: Site, server: Host): Promise<readonly string[]> => 
   return agents.map(({ address }) => `${address}:${String(WEB)}`)
 }
 
-/** Writes go through every server: one that restarts refuses them, and its clients go to another. */
+/**
+ * Runs `work` while probing the API and the workload. Writes go through every server, because a restarting
+ * server refuses them and real clients fail over to another.
+ */
 const watched = async (
   site: Site,
   places: readonly string[],

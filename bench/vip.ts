@@ -12,7 +12,7 @@ const ADDRESS = '10.0.0.50'
 const SERVERS = ['one', 'two', 'three']
 const CUTS = 5
 
-/** Seconds from the spec to the end of its run. */
+/** Creates the cluster and returns the seconds from applying the spec to the end of its run. */
 const bringUp = async (site: Site, more: object): Promise<number> => {
   await Promise.all(SERVERS.map((name) => site.join(site.lab.host(name))))
   await Promise.all(SERVERS.map((name) => site.inventory(name)))
@@ -27,7 +27,10 @@ const bringUp = async (site: Site, more: object): Promise<number> => {
   return (performance.now() - began) / 1000
 }
 
-/** Seconds without a write through the address after a server's power cut; resolves when it takes part again. */
+/**
+ * Cuts a server's power and returns the seconds without a successful write through the virtual IP. Resolves
+ * once the server has rejoined.
+ */
 const lose = async (site: Site, server: Host, by: string): Promise<string> => {
   const kubeconfig = await adminOf(site, server)
   const gap = await gapOfPowerCut(
@@ -45,7 +48,10 @@ const lose = async (site: Site, server: Host, by: string): Promise<string> => {
   return gap.toFixed(1)
 }
 
-/** The holder each time; and once, as soon as that is another server, the leader of etcd. */
+/**
+ * Repeatedly cuts the power of the virtual IP's holder. Also cuts the etcd leader once, the first time that
+ * it is a different server.
+ */
 const loseServers = async (site: Site, by: string): Promise<{ holder: string[]; leader: string[] }> => {
   const gaps = { holder: [] as string[], leader: [] as string[] }
   while (gaps.holder.length < CUTS) {
@@ -78,7 +84,10 @@ const measureBy = (by: string, without: number): Promise<readonly Row[]> =>
     ]
   })
 
-/** Three servers without a shared address and with one, and what the loss of its holder costs. */
+/**
+ * Measures creating three servers with and without a virtual IP, and the write outage when the holder of the
+ * IP dies.
+ */
 export const measureVip = async (): Promise<readonly Row[]> => {
   const name = '3 servers without a shared address'
   let without = 0

@@ -13,7 +13,7 @@ import {
 import { type Snapshot, STEPS, type StepKind } from '@drover/protocol'
 import { memoryOf } from '../process-figures.ts'
 
-/** What the parent gives: where the snapshot is, where it goes and what lets it in. */
+/** Input from the parent process: the snapshot's location, the upload URL and the credentials. */
 export type CopyJob = {
   readonly root: string
   readonly url: string
@@ -22,7 +22,7 @@ export type CopyJob = {
   readonly ticket: string
   readonly snapshot: Snapshot
 }
-/** What it gets back: memory before the step, and what was sent. */
+/** Result for the parent process: memory in use before the step, and the bytes sent. */
 export type CopyDone = { readonly before: number; readonly sent: number }
 
 const { root, url, pin, key, ticket, snapshot } = JSON.parse(readFileSync(0, 'utf8')) as CopyJob
@@ -43,7 +43,8 @@ const context = {
   elapsed: () => 0,
 } as unknown as StepContext<StepKind>
 const step = moduleOf(STEPS['snapshot.copy'].kind)
-// One look over the network, as every step begins with: what TLS needs is there before the copy is counted.
+// Every step starts with `check`. Its network request loads the TLS code, so that memory isn't counted
+// against the upload.
 await step.check(host, context)
 const before = memoryOf(process.pid).anonymous
 process.stdout.write('begun\n')

@@ -1,5 +1,5 @@
-// Runs in network and mount namespaces of its own: makes them a host with a firewall and a schedule, measures
-// the agent there and prints the rows as JSON.
+// Runs in separate network and mount namespaces. Sets them up as a host with a firewall and a snapshot
+// schedule, measures the agent there and prints the rows as JSON.
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
@@ -30,7 +30,8 @@ for (const name of ['etc', 'var']) {
   )
 }
 
-// Here nothing else is to be read from: what a host with a running systemd answers at once.
+// There is no systemd here, so replace systemctl with a program that returns immediately, as it would on a
+// real host.
 run('mount --bind /bin/true /usr/bin/systemctl')
 put(FIREWALL.active, transaction(whole(EXAMPLE_RULESET)))
 run(`nft -j -f ${FIREWALL.active}`)

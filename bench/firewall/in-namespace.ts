@@ -1,5 +1,4 @@
-// Runs in a network namespace of its own: loads the firewall's transactions there and prints what they cost
-// as JSON.
+// Runs in a separate network namespace. Loads the firewall's transactions and prints their timings as JSON.
 import { execFileSync, spawn } from 'node:child_process'
 import { createSocket } from 'node:dgram'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
@@ -40,7 +39,7 @@ const time = (work: () => unknown): number => {
   work()
   return performance.now() - began
 }
-/** As a step does it: the transaction is made, written and loaded. */
+/** Times a transaction the way a step runs it: build, write to a file, load. */
 const load = (commands: () => readonly NftCommand[]): number =>
   time(() => {
     writeFileSync(file, transaction(commands()))

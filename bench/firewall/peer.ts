@@ -1,5 +1,5 @@
-// The other end of the bench's cable: connects and sends to whom it is told on standard input, and prints the
-// times.
+// A task for the peer at the other end of the benchmark's veth pair. The peer reads tasks from stdin,
+// connects or sends to the target, and prints the timings.
 import { createSocket } from 'node:dgram'
 import { connect } from 'node:net'
 import { createInterface } from 'node:readline'
@@ -45,7 +45,10 @@ const roundTrips = async ({ ip, port, times }: Task): Promise<number> => {
   return median
 }
 
-/** A datagram passes the other end's rules before its call returns, so the sender's time has them in it. */
+/**
+ * Measures microseconds per datagram. A datagram passes the receiver's firewall rules before the send call
+ * returns, so the sender's time includes them.
+ */
 const flood = async ({ ip, port, times }: Task): Promise<number> => {
   const socket = createSocket('udp4')
   await new Promise<void>((resolve) => {
@@ -64,7 +67,7 @@ const MEASURE = {
   flood,
 } as const
 
-/** A cable that was just plugged in may take a moment. */
+/** Retries until the target is reachable, because a new link can take a moment to come up. */
 const untilReached = async (task: Task): Promise<void> => {
   for (let tries = 0; tries < 100; tries += 1)
     if (

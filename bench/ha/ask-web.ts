@@ -1,6 +1,6 @@
 /**
- * A program: asks web servers every 100 ms and prints the time (ms since 1970) of each answer. usage:
- * ask-web.ts HOST:PORT…
+ * Standalone program that polls web servers every 100 ms and prints the Unix time in ms of each response.
+ * Usage: ask-web.ts HOST:PORT…
  */
 import { connect } from 'node:net'
 
@@ -17,7 +17,7 @@ const ask = (place: string): void => {
     socket.destroy()
   })
   socket.on('timeout', () => socket.destroy())
-  socket.on('error', () => undefined) // no answer is what is counted
+  socket.on('error', () => undefined) // a failure shows up as a missing response
 }
 
 setInterval(() => {

@@ -2,10 +2,10 @@ import { createInterface } from 'node:readline'
 import { WATCH_MEMBERS } from '../../test/lab/drover/members-on.ts'
 import type { Host } from '../../test/lab/host.ts'
 
-/** What a server's member list said at a time (ms since 1970): how many of its members vote. */
+/** The number of voting members in a server's etcd member list at a given Unix time in ms. */
 export type Count = { readonly at: number; readonly voters: number }
 
-/** Reads the member list on a server four times a second until it is stopped. */
+/** Reads the etcd member list on a server four times a second until stopped. */
 export const countVoters = (seed: Host): { readonly counts: readonly Count[]; readonly stop: () => void } => {
   const counts: Count[] = []
   const child = seed.spawn(['sh', '-c', WATCH_MEMBERS], {
@@ -20,7 +20,7 @@ export const countVoters = (seed: Host): { readonly counts: readonly Count[]; re
     })
   }
   const stop = (): void => {
-    // On a host whose power was cut it has ended already.
+    // The process has already exited if the host lost power.
     if (child.pid !== undefined && child.exitCode === null && child.signalCode === null)
       process.kill(-child.pid, 'SIGKILL')
   }
@@ -28,8 +28,8 @@ export const countVoters = (seed: Host): { readonly counts: readonly Count[]; re
 }
 
 /**
- * Seconds for which there were exactly so many voters, from the first such reading to the first one with
- * more.
+ * Returns how many seconds etcd had exactly `voters` voters, from the first such sample to the first sample
+ * with more.
  */
 export const secondsAt = (counts: readonly Count[], voters: number): number => {
   const from = counts.find((count) => count.voters === voters)?.at

@@ -1,6 +1,6 @@
 /**
- * The longest times in ms without a success, so many of them, the longest first, from the first success to
- * the end; `times`: of the successes, in ms, in any order.
+ * Returns the `count` longest intervals without a success, in ms and longest first, between the first success
+ * and `end`. `times` holds the success timestamps in ms, in any order.
  */
 export const longestGaps = (times: readonly number[], end: number, count: number): readonly number[] => {
   const all = [...times.toSorted((a, b) => a - b), end]
@@ -10,13 +10,13 @@ export const longestGaps = (times: readonly number[], end: number, count: number
     .slice(0, count)
 }
 
-/** The longest of them. */
+/** Returns the longest interval without a success, in ms. */
 export const longestGap = (times: readonly number[], end: number): number =>
   longestGaps(times, end, 1)[0] ?? 0
 
 /**
- * The longest gap that reaches beyond a moment: what an accident at `after` cost; infinite where nothing
- * succeeded afterwards.
+ * Returns the longest gap that ends after `after`, which is the outage caused by a fault at that time.
+ * Returns Infinity if nothing succeeded afterwards.
  */
 export const gapAround = (times: readonly number[], after: number): number => {
   const next = times.filter((time) => time > after).toSorted((a, b) => a - b)

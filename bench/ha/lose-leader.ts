@@ -4,13 +4,12 @@ import { until } from '../../test/lab/until.ts'
 import { gapAround } from './gaps.ts'
 import { type Probe, startProbe } from './start-probe.ts'
 
-/** True for the server whose etcd member leads. */
 export const leads = async (host: Host): Promise<boolean> =>
   (await host.must('curl -fsS http://127.0.0.1:2381/metrics')).includes('\netcd_server_is_leader 1\n')
 
 /**
- * Cuts the power of the server whose etcd leads, while another one is written to; seconds without a write
- * that succeeded.
+ * Cuts the etcd leader's power while writing through another server. Returns the seconds without a successful
+ * write.
  */
 export const loseLeader = async (
   site: Site,
@@ -24,7 +23,10 @@ export const loseLeader = async (
   return gapOfPowerCut(leader, startProbe(site, other, { kubeconfig, mode: 'write' }))
 }
 
-/** Cuts the power of a host while a probe writes, and stops that; seconds without a write that succeeded. */
+/**
+ * Cuts a host's power while a probe is writing, then stops the probe. Returns the seconds without a
+ * successful write.
+ */
 export const gapOfPowerCut = async (host: Host, probe: Probe): Promise<number> => {
   try {
     await until('thirty writes', () => (probe.times.length >= 30 ? true : null))

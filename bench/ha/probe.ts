@@ -1,7 +1,7 @@
 /**
- * A program: asks a Kubernetes API every 100 ms and prints the time (ms since 1970) of each answer that was
- * right. Each question is put whether or not the one before was answered, so that one which hangs hides
- * nothing. usage: probe.ts URL KUBECONFIG read|write [keep]
+ * Standalone program that polls a Kubernetes API every 100 ms and prints the Unix time in ms of each
+ * successful response. Requests don't wait for each other, so a hanging one can't hide a recovery.
+ * Usage: probe.ts URL KUBECONFIG read|write [keep]
  */
 import { randomUUID } from 'node:crypto'
 import { readFileSync } from 'node:fs'
@@ -13,8 +13,8 @@ const PATIENCE = 5000
 const [url = '', kubeconfig = '', mode = 'read', keep] = process.argv.slice(2)
 const text = readFileSync(kubeconfig, 'utf8')
 const pem = (key: string): Buffer => Buffer.from(new RegExp(`${key}: (\\S+)`).exec(text)?.[1] ?? '', 'base64')
-// Where hosts lose their power, a connection of its own for each question: what hangs on a dead one is no answer
-// of the cluster's. Else connections are kept, since thirty handshakes a second take a third of a core.
+// When hosts lose power, each request needs a new connection, because a hang on a dead connection says
+// nothing about the cluster. Otherwise use keep-alive: thirty TLS handshakes a second take a third of a core.
 const agent = new Agent({
   keepAlive: keep !== undefined,
   rejectUnauthorized: false,
@@ -38,7 +38,7 @@ const ask = (): void => {
     },
   )
   question.on('timeout', () => question.destroy())
-  question.on('error', () => undefined) // no answer is what is counted
+  question.on('error', () => undefined) // a failure shows up as a missing response
   question.end(
     mode === 'write'
       ? JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: `probe-${randomUUID()}` } })

@@ -8,10 +8,13 @@ import { until } from '../../test/lab/until.ts'
 
 const KUBECONFIG = '/etc/rancher/k3s/k3s.yaml'
 
-/** A probe that runs: the times (ms since 1970) of all answers so far. */
+/** A running availability probe. `times` holds the Unix time in ms of every successful response so far. */
 export type Probe = { readonly times: readonly number[]; readonly stop: () => void }
 
-/** Puts the kubeconfig that k3s wrote on a server at the admin's place, as soon as it is whole. */
+/**
+ * Waits until k3s has finished writing its kubeconfig on a server, then copies it to the admin machine and
+ * returns the path.
+ */
 export const adminOf = (site: Site, seed: Host): Promise<string> =>
   until(
     `the kubeconfig on ${seed.name}`,
@@ -26,7 +29,9 @@ export const adminOf = (site: Site, seed: Host): Promise<string> =>
     { limitMs: 600_000 },
   )
 
-/** Runs a program of this folder at the admin's place; each of its lines is a time (ms since 1970). */
+/**
+ * Runs a probe program from this folder on the admin machine. Each line that it prints is a Unix time in ms.
+ */
 const start = (site: Site, program: string, args: readonly string[]): Probe => {
   const path = fileURLToPath(new URL(program, import.meta.url))
   const child = site.lab.admin.spawn([process.execPath, path, ...args], {
@@ -38,7 +43,7 @@ const start = (site: Site, program: string, args: readonly string[]): Probe => {
   return { times, stop: () => void child.kill('SIGKILL') }
 }
 
-/** Asks the API of one server every 100 ms from the admin's place, until it is stopped. */
+/** Polls one server's Kubernetes API from the admin machine every 100 ms until stopped. */
 export const startProbe = (
   site: Site,
   through: Pick<Host, 'address'>,
@@ -50,6 +55,9 @@ export const startProbe = (
 ): Probe =>
   start(site, 'probe.ts', [`https://${through.address}:6443`, kubeconfig, mode, ...(keeps ? ['keep'] : [])])
 
-/** Asks web servers (HOST:PORT) every 100 ms from there; an answer of any of them counts. */
+/**
+ * Polls web servers (HOST:PORT) from the admin machine every 100 ms. A response from any of them counts as a
+ * success.
+ */
 export const startWebProbe = (site: Site, places: readonly string[]): Probe =>
   start(site, 'ask-web.ts', places)

@@ -1,7 +1,8 @@
 /**
- * A program: asks the coordinator four times a second how the open run stands, and prints each time `1` where
- * nothing but Drover itself was waited for: no step was at work on any host, and neither k3s nor etcd nor a
- * Node was awaited; else `0`. usage: watch-share.ts PROFILE
+ * Standalone program that polls the coordinator's open run four times a second. It prints `1` if the run is
+ * waiting only on Drover itself: no step is running on any host, and there is no wait for k3s, etcd or a
+ * Node. Otherwise it prints `0`.
+ * Usage: watch-share.ts PROFILE
  */
 import { readFileSync } from 'node:fs'
 import { request } from 'node:https'

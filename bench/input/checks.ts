@@ -8,7 +8,7 @@ import { type Elapsed, formatElapsed, startStopwatch } from './stopwatch.ts'
 const ROUNDS = 7
 const SPEC = `${SMALL}addons: [{ name: apps, manifest: apps.yaml }]\n`
 
-/** Each round has another comment in its first line, so that no cache answers. */
+/** Times the validation of a manifest. Each round changes a comment on the first line to avoid cache hits. */
 const timeCheck = (manifest: string, isValid: boolean): Elapsed => {
   const times = Array.from({ length: ROUNDS }, (_, round) => {
     const text = Buffer.from(`# ${String(round)}\n${manifest}`).toString()
@@ -32,7 +32,7 @@ const rowsOf = (shapes: typeof LARGE_MANIFESTS, isValid: boolean): readonly Row[
     }
   })
 
-/** The complete check of a spec with one manifest at the size limit. */
+/** Measures the full validation of a spec that has one manifest at the size limit. */
 export const measureChecks = (): readonly Row[] => [
   ...rowsOf(LARGE_MANIFESTS, true),
   ...rowsOf(LARGE_BAD_MANIFESTS, false),

@@ -1,4 +1,5 @@
-// The input bench, in a process of its own with the Node options of the coordinator's unit.
+// Entry point of the input benchmark. It runs in its own process, with the Node.js options from the
+// coordinator's systemd unit.
 import { measureChecks } from './checks.ts'
 import { measureStalls } from './stalls.ts'
 

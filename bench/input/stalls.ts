@@ -43,7 +43,7 @@ const longestStall = async (work: () => Promise<unknown>): Promise<Elapsed> => {
   return { wall: Math.max(...laps.map(({ wall }) => wall)), cpu: Math.max(...laps.map(({ cpu }) => cpu)) }
 }
 
-/** Does what k3s does with the files of a server. */
+/** Simulates k3s on a server: marks every manifest as applied and ready. */
 const applyManifests = (server: ScriptedHost): void => {
   const files = Object.entries(server.facts.manifests)
   const manifests = Object.fromEntries(
@@ -89,7 +89,7 @@ export const measureStalls = async (): Promise<readonly Row[]> => {
     for (const path of readRoutes(id)) await measure('read routes', () => ask(`GET ${path}`, 200))
   }
   try {
-    // The first use of each route compiles its code, whatever the input is.
+    // Warm up first, because the first request to each route compiles its code regardless of the input.
     await apply({ name: '', body: { spec: SMALL }, isValid: true })
     stalls.length = 0
     for (const input of INPUTS) await apply(input)

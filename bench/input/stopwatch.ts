@@ -1,4 +1,7 @@
-/** Milliseconds by the clock, and of this thread's CPU time, which other work on the machine changes less. */
+/**
+ * Wall-clock time and this thread's CPU time, in milliseconds. CPU time is less affected by other load on the
+ * machine.
+ */
 export type Elapsed = { readonly wall: number; readonly cpu: number }
 
 /** Returns a function that gives the time since its last call. */
@@ -15,6 +18,5 @@ export const startStopwatch = (): (() => Elapsed) => {
   }
 }
 
-/** For the table. */
 export const formatElapsed = ({ wall, cpu }: Elapsed): string =>
   `${wall.toFixed(0)} ms (CPU ${cpu.toFixed(0)})`

@@ -1,4 +1,4 @@
-// Whoever asks the coordinator of the history bench: a process of its own, as `drover` is one.
+// API client for the history benchmark. It runs in its own process, as the `drover` CLI does.
 import { Agent, request } from 'node:https'
 import type { Asked, Times } from './messages.ts'
 

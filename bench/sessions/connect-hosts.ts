@@ -11,13 +11,12 @@ import {
 } from '../../test/kit/coordinator/scripted-host.ts'
 import type { Place } from './messages.ts'
 
-/** So many connect at a time. */
 const AT_ONCE = 50
 
 type Known = { readonly place: Place; readonly coordinator: VerifyKey; readonly token: Token }
 type Counts = { lost: number }
 
-/** A host, and the Nodes of its cluster, if it has one. */
+/** A simulated host, with the Nodes of its cluster if it belongs to one. */
 export type Coming = { readonly host: ScriptedHost; readonly nodes?: ScriptedNodes }
 
 const knownFrom = (place: Place): Known => {
@@ -29,7 +28,7 @@ const knownFrom = (place: Place): Known => {
   return { place, coordinator, token: read.token }
 }
 
-/** Connects a host and resolves when its session is open and it has told what a host tells then. */
+/** Connects a host. Resolves once its session is open and it has sent its initial inventory and facts. */
 const join = async (
   { host, nodes = {} }: Coming,
   { place, coordinator, token }: Known,
@@ -73,15 +72,17 @@ const tellFacts = async (link: Link, { host, nodes = {} }: Coming): Promise<void
   await link.send('facts', factsOf(host))
 }
 
-/** A host with its session. */
 export type Connected = Coming & { readonly link: Link }
 
-/** One whose session has just been lost tells them once it is back. */
+/** Ignores a closed link. The host reports its facts again after it reconnects. */
 const whileClosed = (error: unknown): void => {
   if (!(error instanceof LinkClosed)) throw error
 }
 
-/** Each host tells its facts every so many ms, one after the other, until the signal ends it. */
+/**
+ * Makes each host report its facts every `everyMs`, spread evenly over that interval, until the signal
+ * aborts.
+ */
 export const reportFacts = async (
   hosts: readonly Connected[],
   { everyMs, signal }: { readonly everyMs: number; readonly signal?: AbortSignal },
@@ -95,7 +96,7 @@ export const reportFacts = async (
     }
 }
 
-/** Connects all hosts, also those that are unknown yet; `lost` is how many attempts had to be repeated. */
+/** Connects all hosts and enrols any that are new. `lost` counts the attempts that had to be retried. */
 export const connectHosts = async (
   hosts: readonly Coming[],
   place: Place,

@@ -1,5 +1,5 @@
-// The coordinator of the sessions bench, a process of its own so that its time and memory can be read from
-// outside.
+// Coordinator for the sessions benchmark. It runs in its own process, so its CPU time and memory can be
+// measured from outside.
 import { join } from 'node:path'
 import { monitorEventLoopDelay } from 'node:perf_hooks'
 import { keyText, makeToken, tokenSigningKey, tokenText } from '@drover/protocol/node'
@@ -16,7 +16,7 @@ import { freePort } from '../../test/kit/free-port.ts'
 
 const DAY = 86_400_000
 
-/** A join token that lets `uses` hosts in, and the operator's who made it. */
+/** Creates a join token that admits `uses` hosts, and an operator API token. */
 const makeTokens = async ({ db }: Context, uses: number): Promise<Pick<Place, 'token' | 'api'>> => {
   const [api, join] = [makeToken('api'), makeToken('join')]
   const [created_at, expires_at] = [Date.now(), Date.now() + DAY]
@@ -42,18 +42,18 @@ const makeTokens = async ({ db }: Context, uses: number): Promise<Pick<Place, 't
 }
 
 /**
- * All hosts of the bench have one address, of which the product would let 20 a second in: the limits of one
- * address are those of all.
+ * All benchmark hosts share one address, and Drover normally admits 20 a second per address. Raise the
+ * per-address limit to the global one.
  */
 const policy = {
   isKnownAddress: () => true,
   signatures: { perAddress: { perSecond: 300, burst: 300 }, all: { perSecond: 300, burst: 300 } },
 }
 
-/** Whoever asks the API here asks more than a person does. */
+/** The benchmark sends far more API requests than a user would. */
 const PLENTY = { perSecond: 1_000, burst: 1_000_000, says: '' }
 
-/** Answers each message with how long nothing else was done at most since the last one. */
+/** Replies to each IPC message with the longest event-loop delay since the previous message. */
 const tellHeld = (): void => {
   const delay = monitorEventLoopDelay({ resolution: 5 })
   delay.enable()

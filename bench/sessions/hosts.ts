@@ -1,5 +1,5 @@
-// The hosts of the sessions bench, all in one process: each has its own keys and the product's own link; what
-// is below the link is made up.
+// Simulated hosts for the sessions benchmark, all in one process. Each has its own keys and uses the agent's
+// real connection code. Everything else is faked.
 import { makeScriptedHost, type ScriptedHost } from '../../test/kit/coordinator/scripted-host.ts'
 import { type Connected, connectHosts, reportFacts } from './connect-hosts.ts'
 import type { FromHosts, Place, ToHosts } from './messages.ts'

@@ -1,6 +1,6 @@
 /**
- * What hosts need to find and join the coordinator of the bench; `token` is for as many hosts as are to come,
- * `api` is an operator's.
+ * The address and credentials of the benchmark's coordinator. `token` is a join token with one use per host,
+ * and `api` is an operator API token.
  */
 export type Place = {
   readonly url: string
@@ -10,24 +10,27 @@ export type Place = {
   readonly api: string
 }
 
-/** From the bench to the process of the hosts: enrol them all, or report facts every so many ms from now on. */
+/** Command for the simulated hosts' process: enrol all hosts, or start reporting facts every `everyMs`. */
 export type ToHosts =
   | { readonly do: 'enrol'; readonly place: Place }
   | { readonly do: 'facts'; readonly everyMs: number }
 
-/** From the process of the hosts: the keys are made; all sessions are open, after so many ms. */
+/**
+ * Status from the simulated hosts' process: `ready` once the keys are generated, and `open` once all sessions
+ * are open, with the time that took.
+ */
 export type FromHosts =
   | { readonly is: 'ready' }
   | { readonly is: 'open'; readonly ms: number; readonly lost: number }
 
-/** From the coordinator: how long its event loop was held at most since it was asked last, in ms. */
+/** The coordinator's longest event-loop delay since the previous query, in ms. */
 export type Held = { readonly heldMs: number }
 
-/** To the process that asks: this path, so many times, one after the other. */
+/** Tells the API client process to request `path` sequentially, `times` times. */
 export type Asked = { readonly place: Place; readonly path: string; readonly times: number }
 
-/** From the process that asks: how long each answer took, the shortest first. */
+/** Response times from the API client process, in ascending order. */
 export type Times = { readonly ms: readonly number[] }
 
-/** Which stream the readers follow, and the headers of each one's session. */
+/** The event stream for the reader process to follow, and the request headers of each session. */
 export type Streams = { readonly url: string; readonly sessions: readonly Readonly<Record<string, string>>[] }

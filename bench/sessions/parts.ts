@@ -1,14 +1,14 @@
 import { type ChildProcess, fork } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 
-/** Starts a part of the bench, a file of this folder, as a process of its own. */
+/** Forks the named script from this folder as a child process. */
 export const startPart = (name: string, args: readonly string[]): ChildProcess =>
   fork(fileURLToPath(new URL(`${name}.ts`, import.meta.url)), args, {
     execArgv: [],
     stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
   })
 
-/** The next message of a part; rejects where the part ends instead. */
+/** Resolves with the next IPC message from a child process. Rejects if the child exits first. */
 export const heard = <T>(part: ChildProcess): Promise<T> =>
   new Promise((resolve, reject) => {
     const gone = (code: number | null): void =>

@@ -1,4 +1,5 @@
-// The open pages of the page bench: a process of their own reads their streams, as browsers are.
+// Simulates the open browser tabs of the page benchmark. Their event streams are read in a separate process,
+// as a browser would.
 import { once } from 'node:events'
 import { get } from 'node:https'
 import type { Streams } from './messages.ts'

@@ -9,8 +9,8 @@ const here = fileURLToPath(new URL('.', import.meta.url))
 const PREBUILT = join(here, '../../packages/coordinator/node_modules/better-sqlite3/prebuilds')
 
 /**
- * Starts the coordinator of the bench as the product is shipped: as one bundle, with the options and the
- * environment of its unit. `folder` is for the bundle.
+ * Starts the benchmark's coordinator the way it ships: as one bundle, with the options and environment from
+ * its systemd unit. The bundle is written to `folder`.
  */
 export const startShipped = async (folder: string, args: readonly string[]): Promise<ChildProcess> => {
   const outFile = join(folder, 'coordinator.mjs')

@@ -2,7 +2,7 @@ import { enrol } from './enrol.ts'
 import { print, title } from './print.ts'
 import { applyExample, fetchKubeconfig, kubectl, type Stage } from './stage.ts'
 
-/** First chapter: two bare hosts become a cluster, and kubectl uses it. */
+/** First demo chapter: turns two fresh hosts into a cluster and queries it with kubectl. */
 export const bringUp = async (stage: Stage): Promise<void> => {
   const {
     drover,

@@ -1,4 +1,4 @@
-/** Times named pieces of work and prints them as a table. */
+/** Times named tasks and formats the durations as a table. */
 export const createClock = (): {
   readonly time: <T>(name: string, work: () => Promise<T>) => Promise<T>
   readonly table: () => string

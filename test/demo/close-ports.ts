@@ -5,7 +5,9 @@ import { applyExample, kubectl, type Stage } from './stage.ts'
 /** SSH, HTTP and HTTPS, the API, the kubelet, a NodePort. */
 const PORTS = [22, 80, 443, 6443, 10_250, 30_080]
 
-/** What others reach of both hosts: connections are tried, nothing is read from rules. */
+/**
+ * Prints which ports of both hosts are reachable, by trying real connections instead of reading the rules.
+ */
 const look = async ({
   drover,
   servers: [server],
@@ -24,7 +26,9 @@ const look = async ({
   return new Map(seen)
 }
 
-/** Second chapter: what anybody reaches before and after the ports are closed. */
+/**
+ * Second chapter of the two-hosts demo: shows the reachable ports before and after the firewall is enabled.
+ */
 export const closePorts = async (stage: Stage): Promise<void> => {
   const {
     drover,

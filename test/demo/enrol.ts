@@ -6,14 +6,14 @@ import { until } from '../lab/until.ts'
 import { print } from './print.ts'
 import type { Stage } from './stage.ts'
 
-/** The inventory of all hosts has come: the forecast then says what they are. */
+/** Waits until every host has reported its inventory, so that the plan can describe the hosts. */
 const awaitInventory = (drover: DroverLab): Promise<true> =>
   until('the inventory of the hosts', async () => {
     const hosts = z.array(HostSchema).parse(JSON.parse(await drover.must(['get', 'hosts', '-o', 'json'])))
     return hosts.every((host) => Object.keys(host.inventory).length === 3) ? true : null
   })
 
-/** Pastes one install line for each of the hosts, and waits for what they report. */
+/** Runs a join command on each host and waits for their inventory. */
 export const enrol = async (
   { drover, clock }: Stage,
   parts: readonly (readonly [Host, 'server' | 'worker'])[],

@@ -3,7 +3,7 @@ import { kubectl, type Stage } from './stage.ts'
 
 const NAMED = ['-n', 'default', 'get', 'configmaps', '-o', 'name'] as const
 
-/** Third chapter: a snapshot, an accident, and the way back. */
+/** Third chapter of the two-hosts demo: takes a snapshot, deletes a ConfigMap and restores it. */
 export const goBack = async (stage: Stage): Promise<void> => {
   const { drover, clock } = stage
   const LONG = { timeoutMs: 900_000 }

@@ -3,8 +3,8 @@ import { print, title } from './print.ts'
 import { applyExample, kubectl, type Stage } from './stage.ts'
 
 /**
- * Second chapter: three more hosts come, and the one server on SQLite becomes three whose etcd bears the loss
- * of one.
+ * Second chapter of the three-servers demo: adds three hosts and grows the single SQLite server into three
+ * etcd servers, which tolerate the loss of one.
  */
 export const grow = async (stage: Stage): Promise<void> => {
   const {

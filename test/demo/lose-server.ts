@@ -9,7 +9,7 @@ const NAMES = ['-n', 'default', 'get', 'configmaps', '-o', 'name'] as const
 const etcdOf = async ({ drover }: Stage): Promise<EtcdShown> =>
   EtcdShownSchema.parse(JSON.parse(await drover.must(['get', 'members', 'home', '-o', 'json'])))
 
-/** The server whose etcd leads. */
+/** Returns the server that is the etcd leader. */
 const leaderOf = async (stage: Stage): Promise<Host> => {
   const name = (await etcdOf(stage)).members.find((member) => member.leader)?.host
   const host = stage.servers.find((server) => server.name === name)
@@ -18,8 +18,8 @@ const leaderOf = async (stage: Stage): Promise<Host> => {
 }
 
 /**
- * Third chapter: the server that leads loses its power, the API goes on through another one, and it comes
- * back as the member that it was.
+ * Third chapter of the three-servers demo: the etcd leader loses power, the API stays available through
+ * another server, and the old leader rejoins as the same member.
  */
 export const loseServer = async (stage: Stage): Promise<void> => {
   const { drover, clock, servers } = stage

@@ -18,7 +18,7 @@ import type { Stage } from './stage.ts'
 
 type Chapter = (stage: Stage) => Promise<void>
 
-/** What can be shown: how many servers and workers there are, and what happens to them. */
+/** The available demos, each with its number of servers and workers and its chapters. */
 const STORIES: Readonly<
   Record<
     string,
@@ -37,7 +37,7 @@ Boots bare lab hosts, starts a coordinator, adds the hosts with install lines, a
 It takes everything down at the end; with --keep the cluster stays, and the last lines say how to use it.
 `
 
-/** Names of so many hosts from a number on. */
+/** Returns `count` host names, numbered from `first`. */
 const namesFrom = (first: number, count: number): string[] =>
   Array.from({ length: count }, (_, at) => `node-${String(first + at)}`)
 

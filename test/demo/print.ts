@@ -1,6 +1,6 @@
-/** Prints text with one line end. */
+/** Prints text, adding a trailing newline if it has none. */
 export const print = (text: string): void =>
   void process.stdout.write(text.endsWith('\n') ? text : `${text}\n`)
 
-/** Prints the head of a chapter. */
+/** Prints a section heading. */
 export const title = (text: string): void => print(`\n── ${text}`)

@@ -6,7 +6,7 @@ import type { Stage } from './stage.ts'
 
 const pathOf = (name: string): string => fileURLToPath(new URL(name, import.meta.url))
 
-/** Last chapter: the web page, as a browser at the admin's place sees it. */
+/** Last demo chapter: takes a screenshot of the web page from the lab's admin machine. */
 export const showPage = async ({ drover }: Stage): Promise<void> => {
   title('drover open')
   const [link, picture] = [await drover.must(['open']), pathOf('../../dist/demo.png')]

@@ -7,17 +7,20 @@ import type { Host } from '../lab/host.ts'
 import type { createClock } from './clock.ts'
 import { print } from './print.ts'
 
-/** What the chapters of the demo play on: a coordinator, hosts, a k3s binary and a clock. */
+/** The environment shared by the demo's chapters: a coordinator, hosts, a k3s binary and a timer. */
 export type Stage = {
   readonly drover: DroverLab
   readonly k3s: K3sBinary
   readonly clock: ReturnType<typeof createClock>
-  /** The first one makes the cluster; there are more of them where it grows. */
+  /** The first server creates the cluster. Demos that grow the cluster have more than one. */
   readonly servers: readonly [Host, ...Host[]]
   readonly workers: readonly [Host, ...Host[]]
 }
 
-/** Applies an example, the admins being where the lab's admin is, and waits until the run is done. */
+/**
+ * Applies an example spec, with the lab's admin machine as the firewall's admin address, and waits for the
+ * run to finish.
+ */
 export const applyExample = async (
   { drover, k3s, clock }: Stage,
   example: { readonly file: string; readonly takes: string },
@@ -39,8 +42,8 @@ export const applyExample = async (
 }
 
 /**
- * kubectl at the admin's place, from the same binary and with the fetched kubeconfig; the stand-in's runs on
- * this process's Node.
+ * Runs the k3s binary's kubectl on the admin machine, with the fetched kubeconfig. The stand-in runs on this
+ * process's Node.js.
  */
 export const kubectl = async ({ drover, k3s }: Stage, ...args: readonly string[]): Promise<string> => {
   const command = k3s.isReal ? [k3s.path] : [process.execPath, k3s.path]
@@ -55,10 +58,10 @@ export const kubectl = async ({ drover, k3s }: Stage, ...args: readonly string[]
   return done.stdout
 }
 
-/** Where the demo's kubeconfig lies. */
+/** Returns the path of the demo's kubeconfig. */
 export const kubeconfigOf = (drover: DroverLab): string => join(drover.place, 'home.kubeconfig')
 
-/** Fetches the kubeconfig; through one server alone where it is named. */
+/** Fetches the kubeconfig. With `through`, the kubeconfig points at that server only. */
 export const fetchKubeconfig = async ({ drover, clock }: Stage, through?: Host): Promise<void> => {
   const named = through === undefined ? [] : ['--server', through.name]
   writeFileSync(

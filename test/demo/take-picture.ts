@@ -1,5 +1,5 @@
-// Runs at the admin's place of the lab: opens the link on standard input, saves a picture of the page to the file
-// that is named, and prints its sentence.
+// Runs on the lab's admin machine. Opens the sign-in link from stdin, saves a screenshot to the file named by
+// the first argument, and prints the page's summary.
 import { text } from 'node:stream/consumers'
 import { openBrowser, sees, textOf } from '../kit/page/browser.ts'
 

@@ -5,12 +5,12 @@ import { expect, it } from 'vitest'
 import { ROOT } from './pages.ts'
 import { blocks, run, useApi } from './use-api.ts'
 
-// What the page of the API shows is typed here, against a coordinator with two hosts.
+// Runs the examples from the API docs against a coordinator with two hosts.
 
 const here = useApi()
 const { typed } = here
 
-/** `jq -r .FIELD FILE`, for machines without jq. */
+/** A fallback for `jq -r .FIELD FILE` on machines without jq. */
 const JQ = `command -v jq > /dev/null || jq() { node -p 'JSON.parse(fs.readFileSync(process.argv[2]))[process.argv[1].slice(1)]' "$2" "$3"; }`
 
 it('its lines of curl list hosts, plan, approve and meet a refusal', async () => {
@@ -56,7 +56,7 @@ it('its client in TypeScript compiles, and does the same', { timeout: 300_000 },
 it('the description has no error that a linter finds', async () => {
   const config = await loadConfig({ customExtends: ['recommended'] })
   const problems = await lint({ ref: `${ROOT}openapi/openapi.json`, config })
-  // events travel as text, so nothing refers to their schema
+  // Events are sent as text, so nothing references their schema.
   expect(problems.map(({ ruleId, message }) => `${ruleId}: ${message}`)).toEqual([
     'no-unused-components: Component: "Event" is never used.',
   ])

@@ -22,13 +22,15 @@ const silent: Io = {
   sleep: never,
 }
 
-/** The words of one simple command: quotes taken off, what is redirected left out. */
+/** Splits a simple shell command into words, removing quotes and redirections. */
 const wordsOf = (command: string): readonly string[] =>
   (command.replaceAll(/\s\d?>\s*\S+/g, '').match(/"[^"]*"|'[^']*'|\S+/g) ?? []).map((word) =>
     word.replaceAll(/^["']|["']$/g, ''),
   )
 
-/** The arguments of each `drover …` of a line of shell, without what runs before it in a pipe or through sudo. */
+/**
+ * Returns the arguments of each `drover …` call in a shell line, ignoring other pipeline stages and `sudo`.
+ */
 const callsOf = (line: string): readonly (readonly string[])[] =>
   line
     .replace(/(?:^|\s)#.*$/, '')
@@ -37,7 +39,7 @@ const callsOf = (line: string): readonly (readonly string[])[] =>
     .map((words) => (words[0] === 'sudo' ? words.slice(1) : words))
     .flatMap((words) => (words[0] === 'drover' ? [words.slice(1)] : []))
 
-/** What the CLI says against a call; null where it would carry it out. */
+/** Returns the CLI's parse error for these arguments, or null if they are valid. */
 const faultOf = async (args: readonly string[]): Promise<string | null> => {
   const program = buildProgram(silent)
   for (const command of program.commands) command.action(() => undefined)

@@ -7,15 +7,15 @@ import { buildHost, type HostPatch } from '../kit/builders/host.ts'
 import { buildInput } from '../kit/builders/plan-input.ts'
 import { blocksOf, findFiles, readPage, readPages } from './pages.ts'
 
-/** Names for as many servers as the spec asks for. */
+/** Returns a name for each server that the spec requires. */
 const serversFor = ({ servers }: ClusterSpec): readonly string[] =>
   servers.names ?? Array.from({ length: servers.count }, (_, at) => `server-${String(at)}`)
 
-/** The network that the spec speaks of. */
+/** Returns the first three octets of the spec's node network. */
 const lanOf = ({ network, vip }: ClusterSpec): string =>
   /^\d+\.\d+\.\d+/.exec(vip?.address ?? network.node ?? '')?.[0] ?? '10.0.0'
 
-/** A NIC of its own for each network that the spec speaks of. */
+/** Gives a host one NIC for each network in the spec. */
 const nicsFor = (spec: ClusterSpec, at: number): Pick<HostPatch, 'measured'> => {
   const networks = [lanOf(spec), spec.network.external?.replace(/\.0\/.*$/, '')]
   const named = /^[a-z]/.test(spec.network.node ?? '') ? spec.network.node : undefined
@@ -34,7 +34,7 @@ const nicsFor = (spec: ClusterSpec, at: number): Pick<HostPatch, 'measured'> => 
   return { measured: { addresses } }
 }
 
-/** As many hosts as the spec asks for, in its network, each with the labels that its selectors want. */
+/** Builds the hosts that the spec requires, in its network and with labels that match its selectors. */
 const hostsFor = (spec: ClusterSpec): readonly HostView[] => {
   const { names = [], select } = spec.agents ?? {}
   const workers = select === undefined ? [] : ['worker-0', 'worker-1']

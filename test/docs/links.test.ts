@@ -12,7 +12,7 @@ const anchorOf = (heading: string): string =>
 const anchorsOf = (page: Page): readonly string[] =>
   [...proseOf(page).matchAll(/^#{1,6} (.+)$/gm)].map(([, heading = '']) => anchorOf(heading))
 
-/** Why a link leads nowhere; null where it leads somewhere, also to another site. */
+/** Returns why a link is broken, or null if it is valid or external. */
 const faultOf = (page: Page, link: string): string | null => {
   if (/^[a-z]+:/.test(link)) return null
   const [file = '', anchor] = link.split('#')

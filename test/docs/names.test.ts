@@ -4,7 +4,7 @@ import { blocksOf, codeOf, findFiles, readPages, ROOT } from './pages.ts'
 
 const OURS = /^(?:\.changes|\.ci|bench|deploy|docs|openapi|packages|scripts|test|toolchain)\//
 const SOURCE = /^[a-z][a-z0-9.-]*\.(?:ts|mjs)$/
-/** Names that stand for many. */
+/** File names that the docs use as placeholders. */
 const PATTERNS = new Set(['x.test.ts'])
 
 /** The part of a path before the first placeholder, `*` or brace. */

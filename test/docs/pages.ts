@@ -1,16 +1,13 @@
 import { globSync, readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 
-/** The repository's folder, ending in a slash. */
+/** The repository root, with a trailing slash. */
 export const ROOT = fileURLToPath(new URL('../..', import.meta.url))
 
-/** A page: its path from the root and its text. */
+/** A Markdown page, with its path relative to the repository root. */
 export type Page = { readonly path: string; readonly text: string }
 
-/**
- * A fenced block: what stands behind the fence, the line above it, its lines, and where it begins (first line
- * 1).
- */
+/** A fenced code block: its info string, the line above it, its body and its 1-based starting line. */
 export type Block = {
   readonly page: string
   readonly line: number
@@ -19,21 +16,19 @@ export type Block = {
   readonly body: readonly string[]
 }
 
-/** Files of the repository by a pattern from the root, without what is installed or built. */
+/** Globs files from the repository root, excluding dependencies and build output. */
 export const findFiles = (pattern: string): readonly string[] =>
   globSync(pattern, {
     cwd: ROOT,
     exclude: ['**/node_modules', '**/dist', '**/.git', '**/coverage'],
   }).toSorted()
 
-/** One page of the repository. */
 export const readPage = (path: string): Page => ({ path, text: readFileSync(`${ROOT}${path}`, 'utf8') })
 
-/** Every Markdown page of the repository. */
+/** Reads every Markdown page in the repository. */
 export const readPages = (): readonly Page[] =>
   [...findFiles('**/*.md'), ...findFiles('.changes/*.md')].map(readPage)
 
-/** The fenced blocks of a page. */
 export const blocksOf = ({ path, text }: Page): readonly Block[] => {
   const lines = text.split('\n')
   const blocks: Block[] = []
@@ -57,6 +52,6 @@ export const blocksOf = ({ path, text }: Page): readonly Block[] => {
 /** A page's text without its fenced blocks. */
 export const proseOf = ({ text }: Page): string => text.replaceAll(/^```[\s\S]*?^```$/gm, '')
 
-/** What stands between single backticks in a page's prose. */
+/** Returns the inline code spans in a page's prose. */
 export const codeOf = (page: Page): readonly string[] =>
   [...proseOf(page).matchAll(/`([^`\n]+)`/g)].map(([, code = '']) => code)

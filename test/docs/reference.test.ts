@@ -12,8 +12,8 @@ type Schema = {
 }
 
 /**
- * The fields of a JSON schema that hold no further named fields, as dotted paths; `[]` stands behind a list.
- * Of a choice both: the field and those in it.
+ * Lists the leaf fields of a JSON schema as dotted paths, with `[]` after arrays. For a union, lists both the
+ * field and its nested fields.
  */
 const leavesOf = (schema: Schema, path = ''): readonly string[] => {
   const named = schema.anyOf?.find((one) => one.properties !== undefined)
@@ -25,13 +25,13 @@ const leavesOf = (schema: Schema, path = ''): readonly string[] => {
   return schema.items?.properties === undefined ? [path] : leavesOf(schema.items, `${path}[]`)
 }
 
-/** The first cells of a page's tables that are one field. */
+/** Returns the field names in the first column of a page's tables. */
 const fieldsOf = (path: string): readonly string[] =>
   [...readPage(path).text.matchAll(/^\| `([^`]+)` \|/gm)].map(([, field = '']) => field)
 
 describe('the references', () => {
   it('the spec has exactly the fields of the schema', () => {
-    // A schema with an id stands among the definitions, the root only refers to it.
+    // A schema with an ID is placed under `$defs`, and the root only refers to it.
     const whole = z.toJSONSchema(ClusterSpecSchema, { io: 'input' }) as Schema
     const schema = whole.$defs?.['ClusterSpec'] ?? whole
     expect(fieldsOf('docs/reference/spec.md').toSorted()).toEqual([...leavesOf(schema)].toSorted())

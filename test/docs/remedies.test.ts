@@ -2,13 +2,13 @@ import { ClusterSpecSchema, ERRORS, nextStep, type SaidCode, say, SENTENCES } fr
 import { describe, expect, it } from 'vitest'
 import { keysAt } from '../../packages/coordinator/src/core/spec/schema-keys.ts'
 
-/** What every text says that tells a person what to do. */
+/** Every remedy and next-step text that is shown to users. */
 const ADVICE: readonly string[] = [
   ...Object.values(ERRORS).map(({ remedy }) => remedy),
   ...Object.keys(SENTENCES).flatMap((code) => nextStep(say(code as SaidCode)) ?? []),
 ]
 
-/** Settings that are no field of a spec: of the coordinator's config.json. */
+/** Settings that belong to the coordinator's config.json, not to the spec. */
 const ELSEWHERE = ['releaseBase']
 
 const isField = (path: string): boolean => {
@@ -16,7 +16,10 @@ const isField = (path: string): boolean => {
   return parts.every((part, at) => keysAt(ClusterSpecSchema, parts.slice(0, at)).includes(part))
 }
 
-/** Words that are written as fields are: in camel case, or a path that begins with a part of the spec. */
+/**
+ * Finds words that look like spec fields: camelCase words, and dotted paths that start with a top-level spec
+ * field.
+ */
 const fieldsIn = (text: string): readonly string[] =>
   (text.match(/(?<![\w/.-])[a-z]\w*(?:\.[a-z]\w*)*(?![\w/-])/g) ?? []).filter((word) => {
     const [first = '', ...rest] = word.split('.')

@@ -11,7 +11,7 @@ const eachLine =
   (text) =>
     text.split('\n').map(change).join('\n')
 
-/** The same document, laid out anew. */
+/** Re-serializes a YAML document after applying `change`. */
 const laidOut = (
   text: string,
   change: (doc: ReturnType<typeof parseDocument>) => void,
@@ -47,7 +47,7 @@ const turned: Way = (text) =>
 
 const indent = (line: string, by: string): string => line.replace(/^ +/, (spaces) => by.repeat(spaces.length))
 
-/** Ways to save a file that change nothing of what it says. */
+/** Encodings and layouts that don't change a spec's meaning. */
 const SAME: Readonly<Record<string, Way>> = {
   'UTF-8 with a byte order mark': (text) => `\uFEFF${text}`,
   'UTF-16 of Windows PowerShell': (text) => Buffer.from(`\uFEFF${text}`, 'utf16le'),
@@ -84,7 +84,7 @@ const SAME: Readonly<Record<string, Way>> = {
   JSON: (text) => JSON.stringify(parseDocument(text).toJS()),
 }
 
-/** Ways that have no one meaning, or are not allowed: one message says so, at the line. */
+/** Ambiguous or forbidden variants. Each must produce exactly one error, with a line number. */
 const TOLD: Readonly<Record<string, readonly [Way, RegExp]>> = {
   'an anchor and its alias': [
     (text) => `${text.replace('agents:\n', 'agents: &w\n')}serverOptions: *w\n`,
@@ -116,11 +116,11 @@ const TOLD: Readonly<Record<string, readonly [Way, RegExp]>> = {
 const outcome = (saved: string | Uint8Array): ParsedSpec =>
   parseSpec(decodeText(typeof saved === 'string' ? Buffer.from(saved) : saved))
 
-/** Words that only the YAML and the schema library use. */
+/** Terms that appear only in raw errors from the YAML and schema libraries. */
 const FOREIGN =
   /expected|received|Invalid|[Ii]mplicit|[Ff]low|scalar|mapping|sequence|Too (?:small|big)|Unexpected|undefined|regex|pattern/
 
-/** The same dice each time. */
+/** Returns a deterministic generator of random integers below `sides`. */
 const dice = (seed: number): ((sides: number) => number) => {
   let state = seed
   return (sides) => {

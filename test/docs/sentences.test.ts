@@ -14,7 +14,7 @@ const sources = ['agent', 'cli', 'coordinator', 'protocol'].flatMap((name) =>
     .map((path) => readFileSync(new URL(`packages/${name}/src/${path}`, root), 'utf8')),
 )
 
-/** Only plans that 0.1.0 stored have these, and they must stay readable. */
+/** These codes appear only in plans stored by 0.1.0, which must stay readable. */
 const RETIRED = ['finding.rotate-old-agent', 'finding.firewall-outside']
 
 it('every sentence is said somewhere', () => {

@@ -9,15 +9,14 @@ import { SMALL } from '../kit/coordinator/drive.ts'
 import { useSite } from '../kit/coordinator/use-site.ts'
 import { blocksOf, readPage } from './pages.ts'
 
-/** Runs a program; resolves with what it printed. */
 export const run = promisify(execFile)
 
-/** The code blocks of the page of the API. */
+/** The code blocks in the API reference. */
 export const blocks = blocksOf(readPage('docs/reference/api.md'))
 
 /**
- * For each test, a coordinator with two hosts that listens, and a folder with what the page of the API takes
- * for granted. `typed` gives the blocks of one kind, for this coordinator.
+ * Gives each test a listening coordinator with two hosts, and a directory with the files that the API docs
+ * assume. `typed` returns the docs' code blocks of one kind, pointed at this coordinator.
  */
 export const useApi = (): { readonly folder: string; readonly typed: (info: string) => string } => {
   const world = useSite()

@@ -24,7 +24,7 @@ describe.skipIf(skipOrFail())('a k3s that its own installer made', () => {
     if (!existsSync(file)) writeFileSync(file, await site.must(['kubeconfig', 'mine']), { mode: 0o600 })
     return site.kubectl(file, ...args)
   }
-  /** k3s starts anew on both, and both come back. */
+  /** Restarts k3s on both hosts and waits until both Nodes are Ready. */
   const restart = async (): Promise<void> => {
     await site.lab.host('one').must('systemctl restart k3s', { timeoutMs: 300_000 })
     await site.lab.host('two').must('systemctl restart k3s-agent', { timeoutMs: 300_000 })
@@ -42,7 +42,10 @@ describe.skipIf(skipOrFail())('a k3s that its own installer made', () => {
     if (site.k3s.isReal)
       expect(await kubectl('get', 'node', node, '-o', 'jsonpath={.status.capacity.pods}')).toBe(pods)
   }
-  /** The server gets the file that Drover 0.1.0 wrote for it, and restarts with that. */
+  /**
+   * Gives the server the broken config that Drover 0.1.0 wrote, restarts k3s with it, and checks that
+   * applying the spec repairs it.
+   */
   const damageAndRepair = async (spec: string): Promise<void> => {
     const one = site.lab.host('one')
     await one.writeFile(
@@ -65,7 +68,8 @@ describe.skipIf(skipOrFail())('a k3s that its own installer made', () => {
     )
     const output = await site.must(['apply', '-f', spec, '--yes', '--wait'], { timeoutMs: 300_000 })
     expect(output).toContain('repair kubelet-arg, max-pods in 60-adopted.yaml')
-    // A real k3s recovers by itself; the stand-in runs on with the argument that it ignores.
+    // A real k3s recovers automatically. The stand-in ignores the bad argument and keeps running, so it needs
+    // a restart.
     if (!site.k3s.isReal) await restart()
     await until(
       'k3s to run with the repaired settings',
@@ -113,7 +117,7 @@ describe.skipIf(skipOrFail())('a k3s that its own installer made', () => {
     expect(await kubectl('get', 'configmap', 'before', '-n', 'default', '-o', 'name')).toContain('before')
     expect(await site.must(['snapshot', 'now', 'mine'], { timeoutMs: 120_000 })).toContain('mine')
 
-    // The next start, for whatever reason, finds the same settings in Drover's files.
+    // Any later restart must find the same settings in Drover's config files.
     const ran = await argsOf('one')
     await restart()
     const runs = [await argsOf('one'), await argsOf('two')]

@@ -151,7 +151,8 @@ describe.skipIf(skipOrFail())('the resident agent on a real host', () => {
       ),
     ]
     await host.writeFile('/root/lines', `${lines.join('\n')}\n`)
-    // on a large disk it takes six times the burst, and says what it dropped before the first line after the interval
+    // On a large disk journald allows six times the burst. It logs the dropped count before the first line
+    // after the interval.
     const said = 'journalctl -q -t systemd-journald | grep -q "from k3s.service"'
     const limit = '-p LogRateLimitIntervalSec=1s -p LogRateLimitBurst=50 -p SyslogIdentifier=k3s'
     await host.must(

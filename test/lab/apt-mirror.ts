@@ -7,12 +7,12 @@ interface Source {
   readonly suites: string[]
 }
 
-/** Releases of Debian that are on every whole mirror of it. */
+/** Debian releases that every full mirror carries. */
 const RELEASES = ['bookworm', 'trixie']
 
 /**
- * The Debian mirror that this machine's own apt uses for a release, or else for another one;
- * `DROVER_LAB_MIRROR` names one.
+ * Returns the Debian mirror that this machine's apt uses for `suite`, falling back to the mirror of another
+ * release. `DROVER_LAB_MIRROR` overrides it.
  */
 export function aptMirror(suite: string, etcApt = '/etc/apt'): string {
   const named = process.env['DROVER_LAB_MIRROR']
@@ -53,7 +53,7 @@ function readSources(path: string): Source[] {
   return []
 }
 
-// `deb [options] URI SUITE COMPONENT…`, see sources.list(5)
+// Parses `deb [options] URI SUITE COMPONENT…`. See sources.list(5).
 function oneLineSource(line: string): Source[] {
   const [type, uri, suite] = line
     .replaceAll(/\[[^\]]*\]/g, ' ')
@@ -64,7 +64,7 @@ function oneLineSource(line: string): Source[] {
     : []
 }
 
-// the deb822 form: `Types:`, `URIs:`, `Suites:`, continued lines begin with a space
+// Parses a deb822 stanza (`Types:`, `URIs:`, `Suites:`). Continuation lines start with a space.
 function stanzaSource(stanza: string): Source[] {
   const fields = new Map<string, string[]>()
   for (const line of stanza.replaceAll(/\n[ \t]+/g, ' ').split('\n')) {

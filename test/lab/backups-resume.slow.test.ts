@@ -16,7 +16,10 @@ snapshots: false
 options: { disable: [coredns, local-storage, metrics-server, servicelb, traefik] }
 `
 
-/** New connections to the coordinator stall after a few kilobytes. The Drover agent's session goes on. */
+/**
+ * Makes new connections to the coordinator stall after a few kilobytes. The Drover agent's existing session
+ * is unaffected.
+ */
 const STALL_UPLOADS = `nft -f - <<'END'
 table inet stall {
   chain output {
@@ -70,7 +73,7 @@ describe.skipIf(skipOrFail())('a server loses power during an upload', () => {
     )
     await lab.host(lost).powerCut()
     for (const name of SERVERS) if (name !== lost) await lab.host(name).must('nft delete table inet stall')
-    // The other two may need a while to elect a leader.
+    // The two remaining servers may need a while to elect a leader.
     await until(
       'a plan that replaces it',
       async () => {

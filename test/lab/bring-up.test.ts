@@ -26,11 +26,17 @@ const addressesOf = ({ network }: Inventory): readonly string[] =>
     addresses.filter(isIpv4).map(({ ip, prefix }) => `${name} ${mac} ${ip}/${String(prefix)}`),
   )
 
-/** By it the server knows a node that comes back; k3s's own uninstaller leaves it too. */
+/**
+ * Matches the node password file, which the server uses to recognize a returning node. k3s's own uninstaller
+ * leaves it behind too.
+ */
 const isNodePassword = (line: string): boolean =>
   /^\+ (?:file|hash) (?:[0-9a-f]+ +)?\/etc\/rancher(?:\/node(?:\/password)?)?(?: |$)/.test(line)
 
-/** Of a bare host before the installer, of an enrolled one before its cluster. */
+/**
+ * A host's captured state before the installer ran (`bare`), and after enrolment but before it joined a
+ * cluster (`enrolled`).
+ */
 type Pictures = { readonly bare: Picture; readonly enrolled: Picture }
 
 describe.skipIf(skipOrFail())('two bare hosts become a cluster and bare hosts again', () => {
@@ -42,7 +48,10 @@ describe.skipIf(skipOrFail())('two bare hosts become a cluster and bare hosts ag
   const pictures = new Map<Host, Pictures>()
   const text = readFileSync(example, 'utf8').replace('v1.36.2+k3s1', 'VERSION')
 
-  /** Initialisations and starts of both; a real k3s keeps no ledger, its log tells the starts. */
+  /**
+   * Returns how often k3s was initialised and started on each host. A real k3s has no ledger, so its starts
+   * are counted from its log.
+   */
   const ledger = async (): Promise<number[][]> =>
     Promise.all(
       [one, two].map(async (host) => {

@@ -23,7 +23,7 @@ const hasTools = ['helm', 'skopeo', 'docker-registry'].every(
   (tool) => spawnSync(tool, ['--help']).error === undefined,
 )
 
-/** Where things come from on the side with the Internet, all on this machine's loopback. */
+/** Fake download servers that stand in for the Internet, all on this machine's loopback interface. */
 type Origins = {
   readonly web: string
   readonly registry: string
@@ -31,7 +31,9 @@ type Origins = {
   readonly close: () => void
 }
 
-/** A release of k3s, the same for both architectures, and the chart. */
+/**
+ * Builds the files to serve: a k3s release that is identical for both architectures, and the Traefik chart.
+ */
 const filesOf = ({ k3s }: Site): ReadonlyMap<string, Buffer> => {
   const [binary, images] = [
     readFileSync(k3s.path),

@@ -6,14 +6,15 @@ import { skipOrFail } from './skip-or-fail.ts'
 
 const DATA = '/var/lib/rancher/k3s'
 
-/** What people have done on a host before it is enrolled. */
+/** Customizations that the user has made to each host before enrolment. */
 const HOSTS = {
-  // without iptables, and with the data on another disk, where they have files too
+  // No iptables, and the k3s data directory is a symlink to another disk that also holds user files.
   linked: `
     rm -f /usr/sbin/iptables* /usr/sbin/ip6tables*
     mkdir -p /var/lib/rancher/disk/data/photos; echo mine >/var/lib/rancher/disk/data/photos/1
     ln -s /var/lib/rancher/disk ${DATA}`,
-  // with disks for datastore and volumes, a share with their own files, and rules by either front end
+  // Separate disks for the datastore and volumes, a mounted share with user files, and rules from both
+  // iptables backends.
   mounted: `
     mkdir -p -m 700 ${DATA}/server; mkdir -p ${DATA}/server/db ${DATA}/storage
     for at in server/db storage; do mount -t tmpfs disk ${DATA}/$at; done
@@ -28,10 +29,16 @@ const NAMES = Object.keys(HOSTS) as Name[]
 const spec = (name: string): string =>
   `cluster: ${name}\nk3s: { version: VERSION }\nservers: { count: 1, select: { role: ${name} } }\nnetwork: { node: 10.0.0.0/24 }\noptions: { disable: [traefik] }\n`
 
-/** By it the server knows a node that comes back; k3s's own uninstaller leaves it too. */
+/**
+ * Matches the node password file, which the server uses to recognize a returning node. k3s's own uninstaller
+ * leaves it behind too.
+ */
 const isNodePassword = (line: string): boolean =>
   /^\+ (?:file|hash) (?:[0-9a-f]+ +)?\/etc\/rancher(?:\/node(?:\/password)?)?(?: |$)/.test(line)
-/** A real k3s sets these at its start, and nobody sets them back before the next boot: a known gap. */
+/**
+ * Matches the sysctls that a real k3s sets at startup. Known limitation: they aren't reset until the next
+ * boot.
+ */
 const isSetByK3s = (line: string): boolean =>
   /^[-+] sysctl \S+\/(?:forwarding|ip_forward|route_localnet|accept_redirects|nf_conntrack_tcp_timeout_\w+):/.test(
     line,
@@ -59,7 +66,7 @@ describe.skipIf(skipOrFail())('a host is as it was', () => {
     const without = { without: ['/var/lib/drover'] }
     const enrolled = await pictureOf(host(name), without)
     await site.must(['apply', '-f', site.spec(name, spec(name)), '--yes', '--wait'], { timeoutMs: 280_000 })
-    // what kube-proxy has where its mode is nftables
+    // kube-proxy creates these tables in nftables mode.
     await host(name).must('nft add table ip kube-proxy; nft add table ip6 kube-proxy')
     expect(await host(name).must('nft list ruleset')).toContain('KUBE-')
     await site.must(['delete', 'cluster', name, '--confirm', name, '--wait'], { timeoutMs: 280_000 })

@@ -9,7 +9,7 @@ import { until } from './until.ts'
 const SPEC =
   'cluster: home\nk3s: { version: VERSION }\nservers: { names: [one] }\nnetwork: { node: 10.0.0.0/24 }\n'
 
-// A copy counts as gone only after two minutes without a word of it.
+// Slow because a clone is considered gone only after two minutes without contact.
 describe.skipIf(skipOrFail())('a copied host', () => {
   let site: Site
   let one: Host

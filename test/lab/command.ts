@@ -1,13 +1,16 @@
 import { spawn, type ChildProcess } from 'node:child_process'
 
-/** What a command said; `code` is 128 + the signal's number after a signal and 124 after the time limit. */
+/**
+ * A command's exit code and output. `code` is 128 plus the signal number after a signal, and 124 after a
+ * timeout.
+ */
 export interface ExecResult {
   readonly code: number
   readonly stdout: string
   readonly stderr: string
 }
 
-/** Options of a command: `timeoutMs` (default 120,000) ends it and everything in its process group. */
+/** Options for running a command. After `timeoutMs` (default 120,000), its whole process group is killed. */
 export interface ExecOptions {
   readonly stdin?: string | Uint8Array
   readonly timeoutMs?: number
@@ -18,7 +21,7 @@ export interface ExecOptions {
 const killed = 128 + 9
 const outOfTime = 124
 
-/** Runs a command on this machine to its end; never throws because of what it answered. */
+/** Runs a command on this machine and waits for it to exit. A non-zero exit code doesn't throw. */
 export function run(argv: readonly string[], options: ExecOptions = {}): Promise<ExecResult> {
   const [file = 'false', ...rest] = argv
   const child = spawn(file, rest, {
@@ -27,18 +30,21 @@ export function run(argv: readonly string[], options: ExecOptions = {}): Promise
     ...(options.cwd === undefined ? {} : { cwd: options.cwd }),
     env: { ...process.env, ...options.env },
   })
-  child.stdin.on('error', () => {}) // a command that does not read its input is no error of ours
+  child.stdin.on('error', () => {}) // ignore EPIPE from a command that doesn't read its input
   child.stdin.end(options.stdin ?? '')
   return ended(child, options.timeoutMs ?? 120_000)
 }
 
-/** Runs a command on this machine and gives its output; throws with what it said when it fails. */
+/** Runs a command on this machine and returns its stdout. Throws with the command's output if it fails. */
 export async function runOrThrow(argv: readonly string[], options: ExecOptions = {}): Promise<string> {
   const result = await run(argv, options)
   return outputOf(argv, result)
 }
 
-/** The standard output of a result, or an error with the command, its code and the end of what it said. */
+/**
+ * Returns the stdout of a successful result. Otherwise throws with the command, its exit code and the end of
+ * its output.
+ */
 export function outputOf(argv: readonly string[], result: ExecResult): string {
   if (result.code === 0) return result.stdout
   const said = (result.stderr.trim() || result.stdout.trim()).slice(-2000)
@@ -73,6 +79,6 @@ function killProcessGroup(child: ChildProcess): void {
   try {
     process.kill(-child.pid, 'SIGKILL')
   } catch {
-    // it ended in this very moment
+    // The process has just exited.
   }
 }

@@ -5,7 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 const top = '/sys/fs/cgroup'
 const folderOfLabs = 'drover-lab'
 
-/** Every cgroup hierarchy of this machine: one with cgroup v2, one per controller with v1. */
+/** Lists this machine's cgroup hierarchies: one with cgroup v2, or one per controller with v1. */
 export function hierarchies(): string[] {
   if (existsSync(join(top, 'cgroup.controllers'))) return [top]
   return readdirSync(top)
@@ -13,7 +13,7 @@ export function hierarchies(): string[] {
     .filter((path) => existsSync(join(path, 'cgroup.procs')))
 }
 
-/** The hierarchy by which a lab's processes are found: whatever they do, they stay in their group. */
+/** Returns the cgroup hierarchy that is used to find a lab's processes, which always stay in their cgroup. */
 export function trackingHierarchy(): string {
   const named = ['systemd', 'unified']
     .map((name) => join(top, name))
@@ -21,24 +21,27 @@ export function trackingHierarchy(): string {
   return named ?? hierarchies()[0] ?? top
 }
 
-/** Folder of a lab's group in a hierarchy, or of a group within it. */
+/** Returns the path of a lab's cgroup in a hierarchy, or of a child cgroup. */
 export function groupFolder(hierarchy: string, lab: string, group = ''): string {
   return join(hierarchy, folderOfLabs, lab, group)
 }
 
-/** Makes a group for processes that are started into a host or a vantage point; gives its `cgroup.procs`. */
+/**
+ * Creates a cgroup for processes that are started inside a host or a vantage point. Returns the path of its
+ * `cgroup.procs`.
+ */
 export function joinableGroup(lab: string, group: string): string {
   const folder = groupFolder(trackingHierarchy(), lab, group)
   mkdirSync(folder, { recursive: true })
   return join(folder, 'cgroup.procs')
 }
 
-/** Process ids in a group of a lab and in all groups below it; without a group, in the whole lab. */
+/** Lists the PIDs in one of a lab's cgroups and its descendants. Without `group`, covers the whole lab. */
 export function groupMembers(lab: string, group = ''): number[] {
   return foldersBelow(groupFolder(trackingHierarchy(), lab, group)).flatMap(membersOf)
 }
 
-/** Kills what is in a group until nothing is; throws when something is still there after 15 s. */
+/** Kills processes until the cgroup is empty. Throws if any remain after 15 s. */
 export async function killGroup(lab: string, group = ''): Promise<void> {
   const limit = Date.now() + 15_000
   for (let pids = groupMembers(lab, group); pids.length > 0; pids = groupMembers(lab, group)) {
@@ -48,7 +51,9 @@ export async function killGroup(lab: string, group = ''): Promise<void> {
   }
 }
 
-/** Removes the empty groups of a lab from every hierarchy, and the folder of labs where it was the last. */
+/**
+ * Removes a lab's empty cgroups from every hierarchy, and the shared parent cgroup if this was the last lab.
+ */
 export async function removeGroups(lab: string): Promise<void> {
   for (const hierarchy of hierarchies()) {
     for (const folder of foldersBelow(groupFolder(hierarchy, lab)).reverse()) await removeFolder(folder)
@@ -57,22 +62,22 @@ export async function removeGroups(lab: string): Promise<void> {
   }
 }
 
-/** Folders of a lab's groups that exist, in all hierarchies. */
+/** Lists the paths of a lab's existing cgroups in all hierarchies. */
 export function groupFolders(lab: string): string[] {
   return hierarchies().flatMap((hierarchy) => foldersBelow(groupFolder(hierarchy, lab)))
 }
 
-/** Kills one process, or sends it another signal; one that is gone already is fine. */
+/** Sends a signal, SIGKILL by default, to one process. Ignores a process that has already exited. */
 export function killNow(pid: number, signal: 'SIGKILL' | 'SIGCONT' = 'SIGKILL'): void {
   try {
     process.kill(pid, signal)
   } catch {
-    // it was faster
+    // The process has already exited.
   }
 }
 
 async function removeFolder(folder: string): Promise<void> {
-  // a group stays busy for a moment after its last process was reaped
+  // A cgroup stays busy briefly after its last process is reaped.
   for (let tries = 0; tries < 100; tries += 1) {
     try {
       rmdirSync(folder)

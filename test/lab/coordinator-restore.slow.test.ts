@@ -20,7 +20,10 @@ describe.skipIf(skipOrFail())('a coordinator whose database is older than its cl
   const apply = (maxPods: number) =>
     site.must(['apply', '-f', site.spec('home', spec(maxPods)), '--yes', '--wait'], LONG)
   const tokens = () => site.lab.host('one').must('cat /etc/rancher/k3s/drover-*-token')
-  /** Changes the data folder between two starts, and returns the report once the host has reported. */
+  /**
+   * Stops the coordinator, changes its data directory and starts it again. Returns the recovery report once
+   * the host has reported.
+   */
   const restartWith = async (change: () => unknown): Promise<Recovery> => {
     await site.killCoordinator()
     await change()

@@ -19,7 +19,7 @@ describe.skipIf(skipOrFail())('npm run lab', () => {
 
   it('comes up again after a kill -9 of the first, and goes down without leaving anything', async () => {
     const first = cut('2')
-    // killed while its hosts boot: there are processes in them, and it has not said that it is up
+    // Kill it while its hosts are booting: they already have processes, but the lab isn't marked as up yet.
     while (leftoversOf(name).processes.length < 8) await delay(10)
     first.kill('SIGKILL')
     await once(first, 'close')
@@ -91,7 +91,7 @@ describe.skipIf(skipOrFail())('the kernel values without a namespace', () => {
     ])
     expect(await values()).toMatch(/^8192\n11\n$/)
     await command('down')
-    // another lab that runs on this machine has them in its hands, before or now
+    // Skip the comparison if another lab on this machine was or is using these sysctls.
     const held = alone && (await isAlone()) ? await values() : before
     expect(held).toBe(before)
   })

@@ -27,7 +27,7 @@ const LONG = { timeoutMs: 280_000 }
 const TAKEN =
   /^took snapshot (manual-[a-z2-7]{16}) of home: .*, \d+ objects, consistent, on (one|two|three)\n$/
 
-/** What etcd put behind its pages is their SHA-256. */
+/** Checks the SHA-256 that etcd appends after a snapshot's pages. */
 const isSealed = (copy: Buffer): boolean =>
   copy.length % 512 === 32 &&
   createHash('sha256').update(copy.subarray(0, -32)).digest().equals(copy.subarray(-32))
@@ -38,7 +38,7 @@ describe.skipIf(skipOrFail())('snapshots of three servers on etcd', () => {
   const host = (name: string): Host => site.lab.host(name)
   const snapshots = (): Promise<SnapshotShown[]> => list(site, 'snapshots', SnapshotShownSchema)
   const firings = (): Promise<FiringShown[]> => list(site, 'firings', FiringShownSchema)
-  /** Takes one, and gives its name and the server that it is on. */
+  /** Takes a snapshot, and returns its name and the server that holds it. */
   const take = async (): Promise<{ readonly name: string; readonly on: string }> => {
     const [, name = '', on = ''] = TAKEN.exec(await site.must(['snapshot', 'now', 'home'], LONG)) ?? []
     expect(on).not.toBe('')

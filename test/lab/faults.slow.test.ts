@@ -12,13 +12,13 @@ import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
 
-/** A spec of one server; what differs from case to case is given. */
+/** Builds a single-server spec from the fields that vary between test cases. */
 const specOf = ({ cluster = 'home', k3s = 'version: VERSION', server = 'one' }): string =>
   `cluster: ${cluster}\nk3s: { ${k3s} }\nservers: { names: [${server}] }\nnetwork: { node: 10.0.0.0/24 }\n`
 const REMEDY = 'drover: the plan has errors; nothing was changed\nFix them, then plan again.\n'
 const WRONG = 'b'.repeat(64)
 
-// the stand-in alone: what is told here is told before or instead of a start of k3s
+// Runs only with the stand-in, because every error here is reported before k3s would start.
 describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad input and faults', () => {
   let site: Site
   let one: Host
@@ -39,14 +39,14 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
     site.drover(['apply', '-f', site.spec('fault', specOf(about)), '--yes', '--wait'], { timeoutMs: 200_000 })
   const picture = (): ReturnType<typeof pictureOf> =>
     pictureOf(one, { without: ['/var/lib/drover', '/etc/drover'] })
-  /** What stays of a host: units that come and go by themselves, as the inventory's, are left out. */
+  /** Captures the host's state without transient units, such as those of the inventory. */
   const quiet = async (): Promise<string[]> =>
     (await picture()).filter(
       (line) => !/^unit (?:run-|drover-step-)|^process |^service (?:run-|drover-step-)|^unit k3s/.test(line),
     )
   const idIn = (text: string, prefix: string): string =>
     new RegExp(`${prefix}-[a-z2-7]{16}`).exec(text)?.[0] ?? `no ${prefix} in ${text}`
-  /** Does something, and gives what of host one is otherwise afterwards. */
+  /** Runs `work` and returns what changed on host `one`. */
   const changesOf = async (work: () => Promise<unknown>): Promise<string[]> => {
     const before = await quiet()
     await work()
@@ -126,7 +126,10 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
   })
 
   describe('said by the host', () => {
-    /** Does something that fails; the host is as it was, and so it is after the deletion. */
+    /**
+     * Runs a command that is expected to fail. Checks that the host is unchanged, both afterwards and after
+     * the cluster is deleted.
+     */
     const failing = async (work: () => Promise<ExecResult>): Promise<string> => {
       const before = await quiet()
       const { code, stdout, stderr } = await work()

@@ -4,12 +4,13 @@ import { mkdirSync } from 'node:fs'
 import { dirname } from 'node:path'
 
 /**
- * Runs `work` while this process alone holds the lock on `file`; the kernel frees it however the process
- * ends.
+ * Runs `work` while holding an exclusive lock on `file`. The kernel releases the lock even if this process
+ * crashes.
  */
 export async function withFileLock<T>(file: string, work: () => Promise<T>): Promise<T> {
   mkdirSync(dirname(file), { recursive: true })
-  // flock(1) holds the lock until its shell reads the end of our pipe, which a SIGKILL of ours closes too
+  // flock(1) holds the lock until its shell reads EOF from our pipe. The pipe also closes if this process is
+  // killed.
   const holder = spawn('flock', [file, 'sh', '-c', 'echo held; exec cat'], {
     stdio: ['pipe', 'pipe', 'inherit'],
   })

@@ -10,8 +10,8 @@ import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
 
 /**
- * The example, its admins being where the lab's admin is; 6443 stays for the nodes alone, as both tables of
- * its guide have it.
+ * The two-vps example, with the lab's admin machine as the admin address. Port 6443 stays open to nodes only,
+ * as in both tables of the example's guide.
  */
 const SPEC = readFileSync(
   fileURLToPath(new URL('../../deploy/examples/two-vps.yaml', import.meta.url)),
@@ -19,20 +19,20 @@ const SPEC = readFileSync(
 )
   .replace('v1.36.2+k3s1', 'VERSION')
   .replace('203.0.113.0/24', '10.0.0.2/32')
-  // their charts are on the Internet
+  // The add-ons' charts would need Internet access.
   .replace(/^addons:[^]*/m, '')
 const CLUSTER = 'two-vps'
-/** SSH, HTTP, etcd, the registry's peers, the API, a port of the supervisor's, the kubelet, a NodePort. */
+/** SSH, HTTP(S), etcd, the embedded registry, the API, the supervisor, the kubelet and a NodePort. */
 const PORTS = [22, 80, 443, 2379, 5001, 6443, 9345, 10_250, 30_080]
 const VXLAN = 8472
-/** A port of the host that leads to the workload, and that the spec opens to nobody. */
+/** A host port that forwards to the workload but isn't exposed in the spec. */
 const CLOSED = 8081
 
 describe.skipIf(skipOrFail())('the firewall of two rented machines', () => {
   let site: Site
   let [one, two, three] = [] as unknown as [Host, Host, Host]
 
-  /** What each place reaches on a host: the table as packets see it. */
+  /** Returns the ports of a host that each source can connect to. */
   const table = async (
     of: Host,
     from: Readonly<Record<string, Place>>,
@@ -158,8 +158,8 @@ describe.skipIf(skipOrFail())('the firewall of two rented machines', () => {
   })
 
   /**
-   * Pod to pod through VXLAN, pods to the API by its service address, and a Service of type NodePort that the
-   * spec opens to nobody.
+   * Checks pod-to-pod traffic over VXLAN, pod access to the API's Service address, and that a NodePort not
+   * exposed in the spec is closed from outside.
    */
   const talksAsPodsDo = async (web: Pod, other: Pod): Promise<void> => {
     expect(await dialTcp(web, other.ip, POD_PORT)).toBe('open')

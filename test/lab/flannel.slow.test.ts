@@ -40,10 +40,7 @@ describe.skipIf(skipOrFail()).each([
     Promise.all(
       NAMES.map((name) => site.lab.host(name).must("systemctl show -p InvocationID 'k3s*.service'")),
     )
-  /**
-   * Links of flannel, and the interface of each route to the pods of another host that leaves by its own
-   * address.
-   */
+  /** Returns a host's flannel interfaces, and its direct routes over eth0 to another host's pods. */
   const left = async (name: string): Promise<object> => {
     const host = site.lab.host(name)
     const routes = `{ ip -4 route; ip -6 route; } | sed -n 's/^${pods}.* dev \\(eth0\\) .*/\\1/p'`

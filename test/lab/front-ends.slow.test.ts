@@ -7,7 +7,9 @@ import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
 
-/** How an admin uses each: SSH and a port of their own are open, and one address is banned. */
+/**
+ * Commands to operate each firewall front end. The setup opens SSH and one custom port, and bans one address.
+ */
 const FRONT_ENDS = {
   ufw: {
     installed: ['ufw'],
@@ -18,7 +20,7 @@ const FRONT_ENDS = {
     reload: 'ufw reload',
   },
   firewalld: {
-    installed: ['firewalld', 'libpam-systemd'], // debootstrap doesn't choose among what a package can do with
+    installed: ['firewalld', 'libpam-systemd'], // debootstrap doesn't resolve alternative dependencies
     setUp: `systemctl enable --now firewalld
       firewall-cmd --permanent --add-port=9999/tcp
       firewall-cmd --permanent --add-rich-rule='rule family=ipv4 source address=10.0.0.1 drop'

@@ -16,7 +16,7 @@ const LONG = { timeoutMs: 290_000 }
 const SERVER = '/var/lib/rancher/k3s/server'
 const CONFIG_MAPS = 12
 
-/** As soon as k3s has been stopped, something else listens on etcd's port between members. */
+/** Script that occupies etcd's peer port as soon as k3s has been stopped for the migration. */
 const HOLDER = `const fs = require('node:fs')
 const look = setInterval(() => {
   if (!fs.existsSync('${SERVER}/before-etcd-1.copying') && !fs.existsSync('${SERVER}/before-etcd-1')) return
@@ -24,7 +24,7 @@ const look = setInterval(() => {
   require('node:net').createServer().listen(2380, '0.0.0.0')
 }, 2)`
 
-// On the stand-in its ledger tells how often k3s began anew; a real k3s keeps none.
+// The stand-in's ledger records how often k3s was reinitialised. A real k3s has no ledger.
 describe.skipIf(skipOrFail())('a cluster on SQLite grows', () => {
   let site: Site
   let one: Host

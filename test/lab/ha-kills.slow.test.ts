@@ -123,7 +123,7 @@ describe.skipIf(skipOrFail())(
       await site.must(['delete', 'cluster', 'ha-three', '--confirm', 'ha-three', '--wait'], LONG)
     })
 
-    /** Whoever has the newest snapshot goes on with it; the others join. */
+    /** The server with the newest snapshot restores it, and the other two join that server. */
     const partsOfRestore = async (): Promise<Parts> => {
       const [newest] = (await list(site, 'snapshots', SnapshotShownSchema))
         .filter(({ name, host }) => name.startsWith('manual-') && SERVERS.some((server) => server === host))
@@ -177,7 +177,7 @@ describe.skipIf(skipOrFail())(
         await site.must(apply(alone), LONG)
         await forgetLedgers(site)
         expect(await runAmid(site, apply(three), fire(await partsOf(site, three)))).toBe('done')
-        // The one etcd that k3s makes of its SQLite.
+        // The single initialisation is k3s's migration from SQLite to etcd.
         expect(await endOf(site, 'ha-three', three)).toEqual(sameEnd(site, 1))
       },
     )

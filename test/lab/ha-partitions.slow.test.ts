@@ -14,13 +14,13 @@ const specOf = (servers: string): string =>
   `cluster: parted\nk3s: { version: VERSION, origin: cache }\ndatastore: etcd\nservers: { names: [${servers}], accept: { even: for a while } }\n`
 
 const LEDGER = '/var/lib/k3s-double/ledger.jsonl'
-/** How long nothing passes: long enough for every connection to be missed. */
+/** Duration of the partition, long enough for the loss of every connection to be noticed. */
 const CUT_MS = 20_000
 const LIMIT = { limitMs: 240_000, everyMs: 50 } as const
 
 /**
- * How far a join has come: its k3s is told to start; it is a member that does not vote; it votes, and is not
- * yet done.
+ * Stages of a join, in order: k3s is told to start, the member is a learner, and the member votes but the
+ * join hasn't finished.
  */
 const PLACES = ['a quarter', 'half', 'three quarters'] as const
 type Place = (typeof PLACES)[number]
@@ -43,7 +43,7 @@ describe.skipIf(skipOrFail())('a joiner that is cut off', () => {
       }),
     )
 
-  /** A member that is not one of the first two, as the first one's etcd tells of it. */
+  /** Returns the joining server's entry in the first server's etcd member list. */
   const joiner = async () =>
     (await membersOn(host('one')).catch(() => [])).find(({ node }) => node === 'three')
 
@@ -74,7 +74,7 @@ describe.skipIf(skipOrFail())('a joiner that is cut off', () => {
     async (place, from, way) => {
       const since = Date.now()
       const applied = apply('one, two, three')
-      applied.catch(() => undefined) // awaited below, after the cut
+      applied.catch(() => undefined) // awaited below, after the partition
       await reach(place, since)
       const others =
         from === 'the coordinator' ? [site.lab.admin.address] : [host('one').address, host('two').address]
@@ -85,7 +85,7 @@ describe.skipIf(skipOrFail())('a joiner that is cut off', () => {
       expect((await list(site, 'runs', RunSchema))[0]?.state).toBe('done')
       for (const name of ['one', 'two', 'three'])
         expect(await votersOn(host(name))).toEqual(['one', 'three', 'two'])
-      // never more than one member that does not vote, and never two that come at once
+      // There is never more than one learner, and never two members joining at once.
       expect(Math.max(...seen.map(({ learners }) => learners))).toBeLessThanOrEqual(1)
       expect(Math.max(...seen.map(({ members }) => members))).toBeLessThanOrEqual(3)
       const etcd = await until('three healthy voters', async () => {
@@ -95,7 +95,7 @@ describe.skipIf(skipOrFail())('a joiner that is cut off', () => {
         return shown.healthy === 3 ? shown : null
       })
       expect(etcd).toMatchObject({ voters: 3, tolerates: 1 })
-      // only the stand-in keeps a ledger
+      // Only the stand-in keeps a ledger.
       expect(ledgerOf(host('three')).filter(({ event }) => event === 'member-added')).toHaveLength(
         site.k3s.isReal ? 0 : 1,
       )
@@ -104,7 +104,7 @@ describe.skipIf(skipOrFail())('a joiner that is cut off', () => {
   )
 })
 
-/** What one server's etcd lists for so long, once in half a second. */
+/** Samples a server's etcd member and learner counts every 500 ms for `forMs`. */
 const crowd = async (
   server: Host,
   forMs: number,

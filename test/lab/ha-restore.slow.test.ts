@@ -29,7 +29,7 @@ describe.skipIf(skipOrFail())('three servers go back to a snapshot', () => {
   const cluster = async () =>
     ClusterSchema.parse(JSON.parse(await site.must(['describe', 'cluster', 'ha-three', '-o', 'json'])))
 
-  /** A snapshot of the seed's member, as Drover keeps them. */
+  /** Takes an etcd snapshot on the first server and stores it in Drover's layout. */
   const takeSnapshot = async (): Promise<void> => {
     const at = host(seed)
     mkdirSync(join(at.root, FOLDER), { recursive: true, mode: 0o700 })

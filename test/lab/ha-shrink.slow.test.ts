@@ -12,7 +12,7 @@ import { until } from './until.ts'
 const specOf = (servers: string, agents = ''): string =>
   `cluster: shrink\nk3s: { version: VERSION, origin: cache }\ndatastore: etcd\nservers: { names: [${servers}], accept: { even: for a while } }\n${agents === '' ? '' : `agents: { names: [${agents}] }\n`}`
 
-/** When a step had ended at the earliest: it was received, and took so long. */
+/** Returns the earliest time at which a step can have ended: when it was received plus its duration. */
 const endOf = ({ at, records }: JournalOf): number =>
   at + Math.max(0, ...records.map((record) => (record.type === 'DONE' ? record.elapsedMs : 0)))
 
@@ -58,7 +58,7 @@ describe.skipIf(skipOrFail())('a cluster that shrinks', () => {
     const since = Date.now()
     await apply(specOf('one, two'))
     expect(await nodes()).toEqual(['one', 'two'])
-    // the kubelet stops the pods that a drain evicts: k3s goes only afterwards
+    // k3s must be uninstalled only after the drain, because the kubelet has to stop the evicted pods.
     const drained = journalsOf(host('one'), since)
       .filter(({ kind }) => kind === 'node.drain')
       .map(endOf)

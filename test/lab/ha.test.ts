@@ -26,7 +26,7 @@ describe.skipIf(skipOrFail())('three servers', () => {
   const host = (name: string): Host => site.lab.host(name)
   const members = async () =>
     EtcdShownSchema.parse(JSON.parse(await site.must(['get', 'members', 'ha-three', '-o', 'json']))).members
-  /** kubectl through one server alone. */
+  /** Runs kubectl against one specific server. */
   const through = (name: string, ...args: readonly string[]): Promise<string> => {
     const file = join(site.place, `through-${name}.yaml`)
     writeFileSync(

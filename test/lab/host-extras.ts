@@ -2,53 +2,50 @@ import { join } from 'node:path'
 import type { HostState, PluggedNic } from './lab-state.ts'
 import { bare } from './network.ts'
 
-/** What a host is asked to be; the lab adds nothing to it but what `hostExtras` lists. */
+/** The requested setup of a lab host. The lab adds only what `hostExtras` lists. */
 export interface HostNeeds {
   readonly state: HostState
-  /** The lab's router on the host's first network; null: no default route. */
+  /** The lab router's address on the host's first network, or null for no default route. */
   readonly gateway: string | null
   readonly node: boolean
   readonly k3sReal: boolean
 }
 
-/** A file the lab writes into a host, path absolute within the host. */
+/** A file that the lab writes into a host. `path` is absolute within the host. */
 export interface ExtraFile {
   readonly path: string
   readonly text: string
   readonly mode?: number
 }
 
-/**
- * One thing a lab host has that nobody installed on it, with the reason. Only the lab adds it, never the
- * product.
- */
+/** A lab-only addition to a host's base image, with the reason for it. Drover itself never adds these. */
 export interface HostExtra {
   readonly what: string
   readonly why: string
   readonly when: 'always' | 'node' | 'k3sReal'
   readonly files?: (needs: HostNeeds) => ExtraFile[]
-  /** Symbolic links: path within the host, and what it says. */
+  /** Symlinks to create, as a map from the path in the host to the target. */
   readonly links?: Readonly<Record<string, string>>
   /**
-   * Folders of this machine, named by an environment variable, whose files are copied; none where it is not
-   * set.
+   * Directories on this machine to copy into the host. Each is named by an environment variable and skipped
+   * if that is unset.
    */
   readonly copies?: readonly { readonly folderNamedBy: string; readonly to: string }[]
   /**
-   * Commands run once in the host's file system, before its first boot, where the file that each makes is not
-   * there (a copied host has it).
+   * Commands to run in the host's filesystem before its first boot. A command is skipped if the file that it
+   * `makes` exists, as it does on a cloned host.
    */
   readonly commands?: readonly { readonly makes: string; readonly argv: readonly string[] }[]
   /**
-   * A file or folder of this machine at a path of the host: `folder` is the host's own on a real file system,
-   * `etcd` comes with the image.
+   * Bind mounts from this machine into the host. `folder` is a per-host directory on a real filesystem, and
+   * `etcd` is the binary that is built with the image.
    */
   readonly binds?: readonly { readonly at: string; readonly of: 'folder' | 'node' | 'etcd' }[]
 }
 
 /**
- * What a real k3s finds in its data folder at every start: its uninstall takes the folder away, with these in
- * it.
+ * Files that are copied into a real k3s's data directory before every start, because uninstalling k3s deletes
+ * that directory.
  */
 const beforeK3s = '/usr/lib/drover-lab/k3s'
 
@@ -70,7 +67,7 @@ ExecStart=/bin/sh -c 'for tree in /sys/fs/cgroup/*/; do mount -o remount,bind,rw
 ExecStart=/bin/sh -c 'mount -o remount,bind,ro /sys && mount --make-rshared /'
 `
 
-/** Every addition of the lab to a host, in the order they are made. */
+/** Everything that the lab adds to a host, in the order it is applied. */
 export const hostExtras: readonly HostExtra[] = [
   {
     what: 'name and machine-id',
@@ -171,7 +168,7 @@ export const hostExtras: readonly HostExtra[] = [
   },
 ]
 
-/** The additions that a host gets. */
+/** Selects the additions that apply to a host. */
 export function extrasFor(needs: HostNeeds): HostExtra[] {
   return hostExtras.filter(
     ({ when }) =>

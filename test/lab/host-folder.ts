@@ -6,18 +6,20 @@ import { writeHostState } from './lab-state.ts'
 import { hostFolder } from './paths.ts'
 import { etcdOf } from './root-image.ts'
 
-/** What a host's file system is made of. */
+/** Inputs for building a lab host's filesystem. */
 export interface HostFolderPlan {
   readonly lab: string
   readonly image: string
   readonly needs: HostNeeds
-  /** Paths of the image that this host lacks, e.g. `/usr/bin/xz`. */
+  /** Paths to remove from the image on this host, e.g. `/usr/bin/xz`. */
   readonly without: readonly string[]
-  /** A host whose files are copied: with it come its identity and all that was done on it. */
+  /** A host to clone. The clone gets its files, including its identity and all changes made on it. */
   readonly copyOf?: string
 }
 
-/** Makes a host's folder and mounts its root: the image below, a layer of its own above. */
+/**
+ * Creates a host's directory and mounts its root as an overlay: the shared image with a per-host upper layer.
+ */
 export async function makeHostFolder(plan: HostFolderPlan): Promise<void> {
   const { name } = plan.needs.state
   const folder = hostFolder(plan.lab, name)
@@ -34,7 +36,7 @@ export async function makeHostFolder(plan: HostFolderPlan): Promise<void> {
 
 const COPIES = 5
 
-/** Copies the layers of a host, which may be running: where a file went away on the way, the copy begins anew. */
+/** Copies a host's layers. The host may be running, so the copy restarts if a file disappears midway. */
 async function copyLayers(from: string, to: string): Promise<void> {
   for (const part of ['upper', 'folders']) {
     const copy = ['cp', '-a', `${join(from, part)}/.`, join(to, part)]
@@ -79,7 +81,7 @@ function addFile(root: string, { path, text, mode }: ExtraFile): void {
   chmodSync(join(root, path), mode ?? 0o644)
 }
 
-// a path at which nothing is, in a folder that exists
+// Creates the parent directory, removes any existing file at `path` and returns the path.
 function cleared(path: string): string {
   mkdirSync(dirname(path), { recursive: true })
   rmSync(path, { force: true })

@@ -1,10 +1,10 @@
 import type { HostSpec } from './host-spec.ts'
 import type { LabSpec } from './lab.ts'
 
-/** What makes hosts one of the kinds that people have. */
+/** Settings for a type of host that users commonly run. */
 export type HostKind = {
   readonly host: Pick<HostSpec, 'suite' | 'without'>
-  /** The hosts' networks, where they are others than those of a lab of which nothing is asked. */
+  /** The hosts' networks, if they differ from the lab's default. */
   readonly lab?: Pick<LabSpec, 'bridges'>
 }
 
@@ -14,12 +14,11 @@ const IPTABLES = ['iptables', 'ip6tables'].flatMap((family) =>
   ),
 )
 
-/** Kinds of hosts that a cluster comes up on. */
+/** The host types on which cluster creation is tested. */
 export const HOST_KINDS = {
   'debian-12': { host: {} },
   'debian-13': { host: { suite: 'trixie' } },
   'without iptables': { host: { without: IPTABLES } },
   'IPv6 alone': { host: {}, lab: { bridges: [{ name: 'br0', address: 'fd0a::1/64' }] } },
 } as const satisfies Readonly<Record<string, HostKind>>
-/** See {@link HOST_KINDS}. */
 export type HostKindName = keyof typeof HOST_KINDS

@@ -8,19 +8,22 @@ import { groupMembers, killGroup, killNow } from './control-group.ts'
 import type { HostState } from './lab-state.ts'
 import { hostFolder, labFolder } from './paths.ts'
 
-/** The switch of a host. */
+/** Power controls of a lab host. */
 export interface Power {
-  /** Takes the power away: everything in the host is dead when this returns. */
+  /** Simulates a power cut. Every process in the host is dead when this resolves. */
   powerCut(): Promise<void>
-  /** Boots a host that is off on its files; gives the milliseconds until its systemd and network stood. */
+  /**
+   * Boots a powered-off host from its existing files. Returns the milliseconds until systemd and the network
+   * were up.
+   */
   boot(): Promise<number>
-  /** Lets the host reboot itself. */
+  /** Reboots the host cleanly. */
   reboot(): Promise<number>
-  /** Lets the host shut itself down. */
+  /** Shuts the host down cleanly. */
   shutdown(): Promise<void>
 }
 
-/** What the switch needs of its host. */
+/** The parts of a lab host that its power controls need. */
 export interface Powered {
   readonly lab: string
   readonly state: HostState
@@ -31,22 +34,21 @@ export interface Powered {
 const keeper = fileURLToPath(new URL('keep-host.sh', import.meta.url))
 const bootLimitMs = 120_000
 
-// what "booted" means: the base of systemd stands and every NIC has its address
+// A host counts as booted once systemd's basic.target is active and every NIC has an address.
 const booted = `up() {
   systemctl -q is-active basic.target || return 1
   for nic; do ip -o address show "$nic" scope global -tentative | grep -q inet || return 1; done
 }
 until up "$@"; do sleep 0.03; done`
 
-/** Makes the switch of a host. */
 export function powerOf(host: Powered): Power {
   const kept = `${host.state.name}.keeper`
   const isOn = (): boolean => groupMembers(host.lab, kept).length > 0
   return {
     powerCut: async () => {
       const leader = host.leader()
-      // Parents before their children and the init last: or else a step sees its tools fail, and journals
-      // that before it dies itself.
+      // Kill parents before children, and init last. Otherwise a step would see its subprocesses fail and
+      // journal that before dying.
       const others = groupMembers(host.lab, host.state.name)
         .filter((pid) => pid !== leader)
         .toSorted((a, b) => a - b)
@@ -82,8 +84,8 @@ export function powerOf(host: Powered): Power {
   }
 }
 
-// A host that goes down stops all its processes before it kills them, and nsenter stops with its child: it
-// would then never take notice of the child's end, and the host would wait for that for 90 s.
+// During shutdown, systemd stops all processes before killing them, and nsenter stops along with its child.
+// Without SIGCONT, nsenter would never reap the child and the shutdown would wait 90 s.
 function wakeCommands({ lab, state }: Powered): void {
   for (const pid of groupMembers(lab, `${state.name}.exec`)) killNow(pid, 'SIGCONT')
 }
@@ -101,7 +103,7 @@ async function ready(host: Powered, ended: () => boolean, not?: number): Promise
     try {
       if ((await host.exec(argv, { timeoutMs: Math.max(1, limit - Date.now()) })).code === 0) return
     } catch (error) {
-      // what looked like the host's init may have been nspawn on its way there
+      // The PID may have been nspawn during startup and not yet the host's init, so retry if it has changed.
       if (host.leader() === pid) throw error
     }
   }
@@ -112,7 +114,8 @@ async function end({ lab, state }: Powered): Promise<void> {
   await runOrThrow(['sh', keeper, 'unplug', labFolder(lab), state.name])
 }
 
-// the keeper outlives us, as a lab may be left running; gives whether it ended
+// Starts the host's supervisor script, detached because a lab may outlive this process. Returns a function
+// that reports whether it has exited.
 function startKeeper({ lab, state }: Powered): () => boolean {
   const log = openSync(join(hostFolder(lab, state.name), 'console.log'), 'a')
   const child = spawn('sh', [keeper, 'keep', labFolder(lab), state.name], {

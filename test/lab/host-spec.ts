@@ -3,38 +3,38 @@ import type { Bridge, HostState, PluggedNic } from './lab-state.ts'
 import { firstBridge, hostPart } from './network.ts'
 import type { Suite } from './root-image.ts'
 
-/** A NIC of a host to be: without an address the lab counts on from 11, without a MAC it makes one that stays. */
+/** A lab host's NIC. By default, addresses are numbered from 11 and the MAC is generated and stable. */
 export interface NicSpec {
   readonly bridge: string
-  /** With or without a prefix (then that of the bridge). */
+  /** The prefix length is optional and defaults to the bridge's. */
   readonly address?: string
   readonly mac?: string
 }
 
-/** A host to be. */
+/** Describes a lab host to create. */
 export interface HostSpec {
   readonly name: string
-  /** Default: one NIC on the first bridge. The default route is on the first NIC. */
+  /** Defaults to one NIC on the first bridge. The default route uses the first NIC. */
   readonly nics?: readonly NicSpec[]
-  /** 32 hexadecimal digits; default: a random one, or the copied one with `copyOf`. */
+  /** 32 hex digits. Defaults to a random ID, or to the source host's ID with `copyOf`. */
   readonly machineId?: string
-  /** False: the host has no way out of its networks, as in an air gap. */
+  /** Set to false for a host with no route out of its networks, as in an air gap. */
   readonly defaultRoute?: false
-  /** Puts this Node and an etcd into `/usr/lib/drover-lab`, for the stand-in. */
+  /** Mounts this Node.js binary and etcd in `/usr/lib/drover-lab`, for the stand-in. */
   readonly node?: boolean
   /** Adds what a real k3s needs in a lab host. */
   readonly k3sReal?: boolean
-  /** The release of Debian; default: bookworm. */
+  /** The Debian release. Defaults to bookworm. */
   readonly suite?: Suite
-  /** Packages of the release that somebody has installed on it, e.g. `keepalived`. */
+  /** Extra Debian packages to preinstall, e.g. `keepalived`. */
   readonly installed?: readonly string[]
-  /** Paths of the image that this host lacks, e.g. `/usr/bin/xz`. */
+  /** Paths to remove from the image on this host, e.g. `/usr/bin/xz`. */
   readonly without?: readonly string[]
-  /** A host of the lab, off or quiet, whose files it gets, its machine-id too. */
+  /** Another lab host, powered off or idle, whose files and machine-id are cloned. */
   readonly copyOf?: string
 }
 
-/** The lab into which a host is put. */
+/** The lab that a host is added to: its name, bridges and existing hosts. */
 export interface Surroundings {
   readonly lab: string
   readonly bridges: readonly Bridge[]
@@ -43,7 +43,7 @@ export interface Surroundings {
 
 const firstNumber = 11
 
-/** Settles what a host's spec leaves open; `index` counts the lab's hosts from 1 and is never used twice. */
+/** Fills in the defaults of a host spec. `index` numbers the lab's hosts from 1 and is never reused. */
 export function hostStateOf(
   spec: HostSpec,
   index: number,
@@ -69,7 +69,7 @@ function addressOf(nic: NicSpec, bridges: readonly Bridge[], index: number): str
   return nic.address.includes('/') ? nic.address : `${nic.address}/${bridge.address.split('/')[1] ?? ''}`
 }
 
-// a locally administered address that is the same after every boot, as a card's is
+// Derives a locally administered MAC address that is the same on every boot, like a real NIC's.
 function steadyMac(of: string): string {
   const bytes = createHash('sha256').update(of).digest().subarray(0, 5)
   return ['02', ...[...bytes].map((byte) => byte.toString(16).padStart(2, '0'))].join(':')

@@ -9,40 +9,43 @@ import { bare, inNamespace } from './network.ts'
 import { hostFolder } from './paths.ts'
 import { inGroup } from './vantage.ts'
 
-/** A lab host: a systemd of its own on files of its own, with NICs of its own. */
+/** A lab host: a container with its own systemd, filesystem and NICs. */
 export interface Host extends Power {
   readonly name: string
   /** Address of the first NIC, without prefix. */
   readonly address: string
   readonly machineId: string
-  /** Its file system on this machine; `/run`, `/tmp`, `/proc` of the running host are not in it. */
+  /**
+   * The host's root directory on this machine. It doesn't include the running host's `/run`, `/tmp` or
+   * `/proc`.
+   */
   readonly root: string
-  /** Where its console output goes. */
+  /** Path of the host's console log. */
   readonly console: string
-  /** Process id of its init on this machine, or nothing when it is off. */
+  /** Returns the PID of the host's init on this machine, or undefined if the host is off. */
   leader(): number | undefined
-  /** Runs a command in the running host; never throws because of what it answered (124: out of time). */
+  /** Runs a command in the running host. A non-zero exit code doesn't throw, and 124 means a timeout. */
   exec(argv: readonly string[], options?: ExecOptions): Promise<ExecResult>
-  /** `exec` of a shell script (`sh -eu`). */
+  /** Runs a shell script in the host with `sh -eu`. */
   sh(script: string, options?: ExecOptions): Promise<ExecResult>
-  /** `sh` that gives the standard output and throws when the script fails. */
+  /** Runs a shell script in the host and returns its stdout. Throws if the script fails. */
   must(script: string, options?: ExecOptions): Promise<string>
-  /** Starts a command in the running host that goes on. */
+  /** Starts a long-running command in the host. */
   spawn(argv: readonly string[], options?: SpawnOptions): ChildProcess
-  /** Writes a file whole, also while the host is off; folders on the way are made. */
+  /** Writes a file atomically, creating parent directories. Also works while the host is off. */
   writeFile(path: string, data: string | Uint8Array, mode?: number): Promise<void>
-  /** Reads a file as UTF-8, also while the host is off. */
+  /** Reads a file as UTF-8. Also works while the host is off. */
   readFile(path: string): Promise<string>
-  /** The journal of a unit of all boots, also while the host is off. */
+  /** Returns a unit's journal across all boots. Also works while the host is off. */
   journal(unit: string): Promise<string>
-  /** Pulls the cable to a bridge, also across boots, until `linkUp`. */
+  /** Takes down the host's link to a bridge until `linkUp` is called, even across reboots. */
   linkDown(bridge: string): Promise<void>
-  /** Puts the cable back. */
+  /** Restores the host's link to a bridge. */
   linkUp(bridge: string): Promise<void>
 }
 
 const path = 'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'
-/** Makes the handle of a host that has its folder. */
+/** Creates the handle for a lab host whose directory already exists. */
 export function hostOf(lab: string, state: HostState): Host {
   const folder = hostFolder(lab, state.name)
   const root = join(folder, 'root')
@@ -61,7 +64,7 @@ export function hostOf(lab: string, state: HostState): Host {
   }
   const sh = (script: string, options?: ExecOptions): Promise<ExecResult> =>
     exec(['sh', '-euc', script], options)
-  // a host that is off is reached by its files alone
+  // Runs a command in the host, or in a chroot of its filesystem if the host is off.
   const onFiles = async (argv: readonly string[], options?: ExecOptions): Promise<string> => {
     const result =
       leader() === undefined ? await run(['chroot', root, ...argv], options) : await exec(argv, options)
@@ -95,7 +98,10 @@ export function hostOf(lab: string, state: HostState): Host {
   }
 }
 
-/** Finds the host's init: the process that is number 1 one process namespace below ours. */
+/**
+ * Returns a function that finds the host's init: the process with PID 1 in a PID namespace directly below
+ * ours.
+ */
 function leaderFinder(lab: string, host: string): () => number | undefined {
   const isLeader = (pid: number): boolean => {
     const [, ids = ''] = /^NSpid:\t(.*)$/m.exec(statusOf(pid)) ?? []
@@ -123,7 +129,7 @@ async function setCable(lab: string, state: HostState, { bridge, plugged }: Cabl
   const mark = join(hostFolder(lab, state.name), `cable-out-${bridge}`)
   if (plugged) rmSync(mark, { force: true })
   else writeFileSync(mark, '')
-  // the port of a host that is off does not exist; the mark says how it is plugged in at the next boot
+  // A powered-off host has no bridge port. The marker file sets the link state at its next boot.
   const set = `ip link set ${nic.port} ${plugged ? 'up' : 'down'}`
   await inNamespace(lab, 'router', [`if ip link show ${nic.port} >/dev/null 2>&1; then ${set}; fi`])
 }

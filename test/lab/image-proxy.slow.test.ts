@@ -11,7 +11,7 @@ import { until } from './until.ts'
 const PROGRAM = fileURLToPath(new URL('drover/proxied-registry.ts', import.meta.url))
 const IMAGES = process.env['K3S_IMAGES'] ?? ''
 const PORT = '3128'
-/** No name server knows it. */
+/** A name that DNS can't resolve, so only the proxy can reach it. */
 const REGISTRY = 'images.example'
 
 const SPEC = `cluster: behind
@@ -36,7 +36,7 @@ const POD = JSON.stringify({
   },
 })
 
-// the stand-in has no containerd
+// Needs a real k3s, because the stand-in has no containerd.
 describe.skipIf(skipOrFail() || IMAGES === '')('a host that reaches registries through a proxy alone', () => {
   let site: Site
   let asked = ''

@@ -16,7 +16,8 @@ const KEY = `drvk1_${'a'.repeat(56)}`
 const OTHER_KEY = `drvk1_${'b'.repeat(56)}`
 const token = (word: string): string => `drvj1_abcdefghij_${word.padEnd(52, 'a')}_abcd`
 
-// A shell that is called like Node where the installer's own work is looked at, not the sandbox.
+// A shell script that replaces Node.js in tests of the installer's own logic, where the sandbox doesn't
+// matter.
 const stubNode = Buffer.from(
   '#!/bin/sh\ncase $1 in --version) echo v24 ;; *) echo \'{"state": "enrolled"}\' >/run/drover/agent-state.json; echo {} >/var/lib/drover/enrolment.json; exec sleep 100000 ;; esac\n',
 )
@@ -39,7 +40,7 @@ describe.skipIf(skipOrFail())('install.sh on real hosts', () => {
     ...over,
   })
 
-  // the line as a person pastes it
+  // Runs the join command as a user would paste it.
   const paste = (
     on: Host,
     { arguments: more = '', key = KEY, pin = site.pin, word = 'good' } = {},
@@ -51,7 +52,7 @@ describe.skipIf(skipOrFail())('install.sh on real hosts', () => {
   const script = (on: Host, more: string, stdin = ''): Promise<ExecResult> =>
     on.sh(`curl -fsSk ${site.url}/install.sh -o /tmp/install.sh && sh /tmp/install.sh ${more}`, { stdin })
 
-  // all that an installation touches, with modes and contents
+  // Lists every file that an installation touches, with modes and config contents.
   const traces = (on: Host): Promise<string> =>
     on.must(`for f in /opt /etc/drover /etc/systemd/system /var/lib/drover; do [ ! -e $f ] || find $f ! -type d -printf '%p %m %l\\n' -o -name '.*' -print; done | sort
       for f in /etc/drover/agent.json /var/lib/drover/enrolment.json; do [ ! -f $f ] || cat $f; done`)
@@ -256,7 +257,7 @@ describe.skipIf(skipOrFail())('install.sh on real hosts', () => {
         stderr: expect.stringContaining('a step is running (drover-step-ord-a-1.service )') as string,
       })
       await host.must('systemctl is-active drover-agent && systemctl stop drover-step-ord-a-1')
-      // Without the coordinator: by the copy that came with the agent.
+      // Uninstall without the coordinator, using the script that was installed with the agent.
       const { code, stdout } = await host.sh('sh /opt/drover/current/install.sh --uninstall --keep-k3s')
       expect([code, stdout]).toEqual([
         0,

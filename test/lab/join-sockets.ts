@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net'
 import { pipeline } from 'node:stream'
 
-/** Passes on what either of two connections says, its end too; an error of one ends both. */
+/** Pipes two sockets to each other, including EOF. An error on either destroys both. */
 export function joinSockets(near: Socket, far: Socket): void {
   const after = (error: Error | null | undefined): void => {
     if (!error) return

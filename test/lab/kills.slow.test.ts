@@ -20,10 +20,11 @@ const STARTED_ONCE = [
   { initialised: 0, start: 1, wiped: 0 },
 ]
 const STEPS = ['binary.install', 'k3s.config', 'k3s.start'] as const
-/** Only a server keeps a schedule. */
+/** Only servers get a snapshot schedule. */
 const STEPS_OF = { one: [...STEPS, 'schedule.set'], two: STEPS } as const
 
-// only the stand-in keeps a ledger and can be turned; a real k3s must end as well, with every step done once
+// Only the stand-in has a ledger and configurable faults. With a real k3s, the run must still finish with
+// every step done once.
 describe.skipIf(skipOrFail())('whatever is killed in a bring-up, it ends the same', () => {
   let site: Site
   let one: Host
@@ -66,11 +67,14 @@ describe.skipIf(skipOrFail())('whatever is killed in a bring-up, it ends the sam
       everyMs: 3,
       limitMs: 120_000,
     })
-  /** What the ledgers say of each host's starts; a real k3s keeps none. */
+  /** Returns each host's start counts from the stand-in's ledger. A real k3s has no ledger. */
   const starts = (): ReturnType<typeof countsOf>[] | 'no ledger' =>
     site.k3s.isReal ? 'no ledger' : [countsOf(one), countsOf(two)]
 
-  /** The same cluster as ever: one initialisation, every step ended once and well, both nodes Ready. */
+  /**
+   * Checks for the same result as without faults: one initialisation, every step done exactly once and both
+   * nodes Ready.
+   */
   const sameEnd = async (applied: ExecResult): Promise<void> => {
     outputOf(['drover apply'], applied)
     const [run] = await list(site, 'runs', RunSchema)
@@ -179,7 +183,7 @@ describe.skipIf(skipOrFail())('whatever is killed in a bring-up, it ends the sam
     await sameEnd(await applied)
     const start = journalsOf(one, since).find(({ kind }) => kind === 'k3s.start')
     expect(start?.records.find(({ type }) => type === 'DONE')).toMatchObject({ recovered: true })
-    if (site.k3s.isReal) return // on SQLite it gets over the cut by itself
+    if (site.k3s.isReal) return // a real k3s on SQLite recovers without a repair
     expect(start?.records.find(({ type }) => type === 'DONE')).toMatchObject({ result: { cured: true } })
     expect(ledgerOf(one).filter(({ event }) => event === 'ready')).toHaveLength(1)
     expect(await one.must('cat /proc/sys/kernel/random/boot_id; ls /var/lib/rancher/k3s/server')).toMatch(

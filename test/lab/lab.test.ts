@@ -12,7 +12,7 @@ import type { Leftovers } from './teardown.ts'
 const nothing: Leftovers = { processes: [], mounts: [], groups: [], folders: [] }
 const name = `test-lab-${process.pid}`
 
-/** All that the lab must leave alone: links, routes and firewall of the machine itself. */
+/** Captures the links, routes and firewall of this machine, which a lab must not change. */
 async function machine(): Promise<Record<string, string>> {
   return {
     links: await runOrThrow(['ip', '-j', 'link']),
@@ -26,7 +26,7 @@ async function machine(): Promise<Record<string, string>> {
 const reaches = async (from: Pick<Host, 'exec'>, address: string): Promise<boolean> =>
   (await from.exec(['ping', '-c', '1', '-W', '1', address])).code === 0
 
-// connects from within a namespace of the machine with bash alone, and gives the first line that is said
+// Connects to a TCP port using only bash, and returns the first line received.
 const firstLine = async (from: Pick<Host, 'exec'>, address: string, port: number): Promise<string> =>
   (
     await from.exec(['bash', '--norc', '-c', `exec 3<>/dev/tcp/${address}/${port} && head -n 1 <&3`])

@@ -13,49 +13,52 @@ import { sweepAbandoned, tearDown, tearDownLocked, type Leftovers } from './tear
 import { openTunnel, type Tunnel } from './tunnel.ts'
 import { vantageOf, type Vantage } from './vantage.ts'
 
-/** How a lab is made. */
+/** Options for creating a lab. */
 export interface LabSpec {
   readonly name: string
   readonly hosts?: readonly HostSpec[]
-  /** Default: `br0` with 10.0.0.1/24. On a bridge with an address of IPv6 hosts have no other. */
+  /** Defaults to `br0` with 10.0.0.1/24. Hosts on a bridge with an IPv6 address are IPv6-only. */
   readonly bridges?: readonly Bridge[]
-  /** Told what takes long, e.g. the first build of the root image. */
+  /** Receives progress messages for slow work, such as the first build of the root image. */
   readonly say?: (line: string) => void
 }
 
-/** Hosts, the network between them, and places outside of them. */
+/** A test environment: systemd hosts, the network between them, and vantage points outside the hosts. */
 export interface Lab {
   readonly name: string
   readonly folder: string
   /** The router's address on the first bridge. */
   readonly gateway: string
-  /** On the hosts' network, address 2. */
+  /** The admin's machine, at address 2 of the hosts' network. */
   readonly admin: Vantage
-  /** On a network of its own behind the router, 198.51.100.9 (IPv6: 2001:db8:51::9). */
+  /** An outside machine on its own network behind the router: 198.51.100.9, or 2001:db8:51::9 with IPv6. */
   readonly stranger: Vantage
-  /** The router itself; its ports and firewall are the lab's, so tests may set rules here. */
+  /** The lab's router. Its interfaces and firewall belong to the lab, so tests may add rules there. */
   readonly router: Vantage
-  /** The hosts that are made, in the order in which they were asked for. */
+  /** Returns the created hosts in the order they were requested. */
   hosts(): Host[]
-  /** A host by its name; throws when there is none. */
+  /** Returns a host by name. Throws if there is none. */
   host(name: string): Host
-  /** Makes a host and boots it; many can be made at a time. */
+  /** Creates and boots a host. Safe to call concurrently. */
   addHost(spec: HostSpec): Promise<Host>
-  /** Starts a long-running command at the admin's place. */
+  /** Starts a long-running command on the admin machine. */
   spawnAdmin(argv: readonly string[], options?: SpawnOptions): ChildProcess
-  /** A way for this process, which is in no network of the lab, to an address as the admin reaches it. */
+  /**
+   * Opens a tunnel through the admin machine to an address in the lab. This process isn't on any lab network
+   * itself.
+   */
   tunnel(to: { address: string; port: number }): Promise<Tunnel>
-  /** Leaves the lab running when this process ends, until somebody takes it down. */
+  /** Leaves the lab running after this process exits, until it is torn down explicitly. */
   keep(): void
-  /** Ends and removes everything; gives what could not be removed. */
+  /** Stops and removes the lab. Returns anything that couldn't be removed. */
   close(): Promise<Leftovers>
 }
 
 const defaultBridges: readonly Bridge[] = [{ name: 'br0', address: '10.0.0.1/24' }]
 
 /**
- * Makes a lab and boots its hosts. One of that name whose process died is removed first; one that runs is an
- * error.
+ * Creates a lab and boots its hosts. A lab of the same name is removed first if its owner has died. Throws if
+ * it is still in use.
  */
 export async function openLab(spec: LabSpec): Promise<Lab> {
   const name = checkedName(spec.name)
@@ -73,7 +76,7 @@ export async function openLab(spec: LabSpec): Promise<Lab> {
   }
 }
 
-/** The handle of a lab that another process made and left running. */
+/** Attaches to a lab that another process created and left running. */
 export async function attachLab(name: string): Promise<Lab> {
   const state = readLabState(checkedName(name))
   if (state === undefined) throw new Error(`there is no lab "${name}"`)

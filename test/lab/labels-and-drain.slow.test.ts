@@ -12,7 +12,7 @@ const NodeSchema = z.object({
   spec: z.object({ taints: z.array(z.object({ key: z.string(), effect: z.string() })).default([]) }),
 })
 const LONG = { timeoutMs: 290_000 }
-/** What Kubernetes itself labels and taints. */
+/** Matches the label and taint keys that Kubernetes, k3s and Drover set themselves. */
 const THEIRS = /(?:^|\.)kubernetes\.io\/|^(?:k3s|drover)\//
 
 const specOf = (agents: string): string => `cluster: labels

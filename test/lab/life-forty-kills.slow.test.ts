@@ -15,7 +15,7 @@ agents: { names: [four] }
 options: { disable: [coredns, local-storage, metrics-server, servicelb, traefik] }
 `
 
-/** Nobody begins anew or joins: three vote as before. */
+/** The expected end state: the same three voters, with no reinitialisation and no new member. */
 const SAME: End = { voters: 3, healthy: 3, hosts: [...SERVERS].toSorted(), initialised: 0, added: 0 }
 
 type Dies = readonly [

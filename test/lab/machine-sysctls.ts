@@ -2,9 +2,9 @@ import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'nod
 import { join } from 'node:path'
 import { labsFolder } from './paths.ts'
 
-// Kernel values without a namespace: the first four are what `protect-kernel-defaults` is about and k3s
-// writes them from within a host; each k3s host uses some thirty inotify instances, of which the kernel
-// allows 128 in all.
+// Sysctls that aren't namespaced. k3s writes these four, the ones that `protect-kernel-defaults` covers, from
+// inside a host. The inotify limit below matters because each k3s host uses about thirty instances and the
+// kernel allows 128 in total.
 const watched = ['vm.overcommit_memory', 'vm.panic_on_oom', 'kernel.panic', 'kernel.panic_on_oops']
 const inotify = 'fs.inotify.max_user_instances'
 const inotifyInstances = 8192
@@ -13,8 +13,8 @@ const file = (key: string): string => join('/proc/sys', key.replaceAll('.', '/')
 const saved = (): string => join(labsFolder(), 'sysctl.json')
 
 /**
- * Writes down the machine's values before the first lab and raises the inotify limit; wants the lock of the
- * labs.
+ * Saves this machine's sysctls before the first lab starts, and raises the inotify limit. The caller must
+ * hold the labs lock.
  */
 export function borrowSysctls(): void {
   if (existsSync(saved())) return
@@ -26,7 +26,10 @@ export function borrowSysctls(): void {
   if (Number(values[inotify]) < inotifyInstances) writeFileSync(file(inotify), String(inotifyInstances))
 }
 
-/** Puts back what was there before the first lab; wants the lock of the labs and no lab left. */
+/**
+ * Restores the sysctls that were saved before the first lab. The caller must hold the labs lock, and no lab
+ * may remain.
+ */
 export function returnSysctls(): void {
   if (!existsSync(saved())) return
   const values = JSON.parse(readFileSync(saved(), 'utf8')) as Record<string, string>

@@ -37,7 +37,7 @@ const say = (line: string): void => {
   process.stdout.write(`${line}\n`)
 }
 
-/** What was asked for: the flags, the command and its words; the words of `exec` are not looked at. */
+/** Parses the flags, the subcommand and its arguments. Everything after `exec` is passed through unparsed. */
 function asked(argv: string[]) {
   const at = argv.indexOf('exec')
   const [own, passed] = at < 0 ? [argv, []] : [argv.slice(0, at + 1), argv.slice(at + 1)]

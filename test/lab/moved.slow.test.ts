@@ -14,7 +14,10 @@ const specOf = ({ k3s }: Site, servers: readonly string[]) => ({
   options: { disable: ['coredns', 'local-storage', 'metrics-server', 'servicelb', 'traefik'] },
 })
 
-/** As a new lease of DHCP does, or an admin; resolves when Drover says so. */
+/**
+ * Changes a host's IP address, as a new DHCP lease or an admin would. Resolves once `drover status` reports
+ * it.
+ */
 const move = async (
   site: Site,
   host: Host,

@@ -17,7 +17,7 @@ describe.skipIf(skipOrFail())('probes between hosts', () => {
     agents: { names: ['two', 'three'] },
     options: { disable: ['coredns', 'local-storage', 'metrics-server', 'servicelb', 'traefik'] },
   })
-  /** Somebody's rule on a host, which is no firewall by itself. */
+  /** Adds a stray nftables rule to a host, in a chain that Drover doesn't treat as a firewall. */
   const harm = (host: string, hook: string, rule: string): Promise<string> =>
     site.lab
       .host(host)

@@ -4,15 +4,15 @@ import { runOrThrow } from './command.ts'
 import type { Bridge } from './lab-state.ts'
 import { netFile } from './paths.ts'
 
-/** An address as it stands in a URL. */
+/** Formats an IP address for use in a URL, with brackets for IPv6. */
 export const inUrl = (address: string): string => (isSix(address) ? `[${address}]` : address)
 
-/** Whether an address, with or without its prefix, is of IPv6. */
+/** Checks whether an address is IPv6. The address may have a prefix length. */
 export const isSix = (address: string): boolean => address.includes(':')
 
 /**
- * Where the stranger stands: a network of its own (one of those that RFC 5737 and RFC 3849 keep for
- * examples), of the family that the hosts have, routed by the lab's router.
+ * Returns the network of the lab's outside machine: a documentation range (RFC 5737 or RFC 3849) in the
+ * hosts' address family, routed by the lab's router.
  */
 export const strangerNetwork = (
   bridges: readonly Bridge[],
@@ -21,27 +21,29 @@ export const strangerNetwork = (
     ? { gateway: '2001:db8:51::1/64', address: '2001:db8:51::9/64' }
     : { gateway: '198.51.100.1/24', address: '198.51.100.9/24' }
 
-/** Where the admin stands: on the first bridge, address 2 of its network. */
+/** Returns the admin machine's address, which is number 2 on the first bridge's network. */
 export const adminAddress = (bridges: readonly Bridge[]): string => hostPart(firstBridge(bridges).address, 2)
 
 /**
- * The address of a network with another last number: `10.0.0.1/24` and 11 give `10.0.0.11/24`, `fd0a::1/64`
- * gives `fd0a::11/64`.
+ * Replaces the last part of an address. With 11, `10.0.0.1/24` becomes `10.0.0.11/24` and `fd0a::1/64`
+ * becomes `fd0a::11/64`.
  */
 export const hostPart = (address: string, number: number): string =>
   address.replace(/[^.:]*(?=\/)/, String(number))
 
-/** An address without its prefix. */
 export const bare = (address: string): string => address.split('/')[0] ?? address
 
-/** The bridge on which admin and default routes are; a lab has at least one. */
+/**
+ * Returns the bridge that carries the admin machine and the default routes. Every lab has at least one
+ * bridge.
+ */
 export function firstBridge(bridges: readonly Bridge[]): Bridge {
   const [first] = bridges
   if (first === undefined) throw new Error('a lab has at least one bridge')
   return first
 }
 
-/** Makes the lab's router with its bridges, and the admin's and the stranger's namespace on them. */
+/** Creates the lab's router and bridges, and attaches the namespaces of the admin and outside machines. */
 export async function makeNetwork(lab: string, bridges: readonly Bridge[]): Promise<void> {
   for (const name of ['router', 'admin', 'stranger']) await makeNamespace(netFile(lab, name))
   const stranger = strangerNetwork(bridges)
@@ -59,7 +61,7 @@ export async function makeNetwork(lab: string, bridges: readonly Bridge[]): Prom
   await inNamespace(lab, 'stranger', vantageLines(stranger.address, bare(stranger.gateway)))
 }
 
-/** Runs shell lines in one of a lab's network namespaces; throws when one fails. */
+/** Runs shell commands in one of a lab's network namespaces. Throws if any fails. */
 export async function inNamespace(lab: string, namespace: string, lines: readonly string[]): Promise<void> {
   await runOrThrow(['nsenter', `--net=${netFile(lab, namespace)}`, 'sh', '-euc', lines.join('\n')])
 }
@@ -70,10 +72,10 @@ async function makeNamespace(file: string): Promise<void> {
   await runOrThrow(['unshare', `--net=${file}`, 'true'])
 }
 
-/** An address of IPv6 would otherwise be of no use for its first second, in which others are asked for it. */
+/** Disables duplicate address detection, which would make an IPv6 address unusable for its first second. */
 const atOnce = (address: string): string => (isSix(address) ? `${address} nodad` : address)
 
-// without a forward delay of 0 a port waits 15 s before it lets anything pass
+// Without `forward_delay 0`, a bridge port waits 15 s before forwarding traffic.
 const bridgeLines = (bridge: Bridge): string[] => [
   `ip link add ${bridge.name} type bridge forward_delay 0`,
   `ip addr add ${atOnce(bridge.address)} dev ${bridge.name}`,

@@ -37,7 +37,8 @@ describe.skipIf(skipOrFail())('a coordinator whose certificate gets a new key', 
     await lab.host('two').boot()
     await until('the one that was off to be connected', () => isConnected('two'))
 
-    // steps talk to the coordinator by themselves: a copy goes up, k3s comes down on a host that joins
+    // Steps open their own connections to the coordinator, so test a backup upload and a k3s download on a
+    // joining host.
     await site.must(['snapshot', 'now', 'lasting', '--wait'], { timeoutMs: 120_000 })
     await until('the copy of the snapshot', async () =>
       /manual-\S+.*coordinator/.test(await site.must(['get', 'snapshots'])) ? true : null,

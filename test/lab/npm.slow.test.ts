@@ -19,7 +19,7 @@ describe.skipIf(skipOrFail())('Drover installed by npm', () => {
   const fromGit = join(work, 'from-git')
   let lab: Lab
 
-  // the machine's own npm and node, and nothing of the npm that may have started this test
+  // Runs this machine's npm and Node.js, without the environment of any npm that started this test.
   const npm = (home: string, ...args: readonly string[]): Promise<string> => {
     mkdirSync(join(work, home), { recursive: true })
     const path = (process.env['PATH'] ?? '').split(':').filter((folder) => !folder.includes('/node_modules/'))
@@ -29,16 +29,16 @@ describe.skipIf(skipOrFail())('Drover installed by npm', () => {
     return runOrThrow(['env', '-i', ...env, 'npm', ...args], { cwd: work, timeoutMs: 20 * MINUTE })
   }
 
-  /** Files with their sums, but for the Node that the first start unpacks. */
+  /**
+   * Lists the installed files with their checksums, except for the Node.js binary that the first start
+   * unpacks.
+   */
   const filesOf = (prefix: string): Promise<string> =>
     runOrThrow(['sh', '-c', 'find . -type f ! -path ./dist/npm/node -exec sha256sum {} + | sort -k 2'], {
       cwd: join(prefix, 'lib/node_modules/drover'),
     })
 
-  /**
-   * Pastes an install line on a host, and waits until the coordinator that printed it is in touch with its
-   * agent.
-   */
+  /** Runs a join command on a host and waits until the coordinator shows it as online. */
   const enrol = async (
     host: Host,
     drover: (...args: readonly string[]) => Promise<string>,
@@ -61,7 +61,7 @@ describe.skipIf(skipOrFail())('Drover installed by npm', () => {
   })
 
   test('from a git URL, with an empty home: its coordinator serves the agent to a host', async () => {
-    // what lies in this checkout, committed or not
+    // Include uncommitted changes from this checkout.
     const changed = await runOrThrow(['git', '-C', root, 'stash', 'create'])
     const repository = join(work, 'drover.git')
     await runOrThrow(['git', 'init', '--quiet', '--bare', '--initial-branch=main', repository])
@@ -94,7 +94,7 @@ describe.skipIf(skipOrFail())('Drover installed by npm', () => {
 
     const init = `init --advertise https://${host.address}:8443`
     expect((await host.sh(`drover ${init}`)).stderr).toContain('sudo drover-coordinator install')
-    await host.must(`drover-coordinator ${init}`) // tried by hand first, as root
+    await host.must(`drover-coordinator ${init}`) // as a user might first try it manually, as root
     await host.must(`drover-coordinator install && drover ${init}`)
     await enrol(host, (...args) => host.must(`drover ${args.join(' ')}`))
     expect(await host.must('find /var/lib/drover-coordinator ! -user drover')).toBe('')

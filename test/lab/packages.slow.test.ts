@@ -17,8 +17,8 @@ addons: [{ name: longhorn }]
 `
 
 /**
- * Lab hosts reach no mirror: what this one lacks is fetched by this machine's apt, and is a source on its
- * disk.
+ * Lab hosts can't reach a mirror. This downloads the missing packages with this machine's apt and sets them
+ * up as a local repository on the host.
  */
 const giveSource = async (host: Host, folder: string): Promise<void> => {
   mkdirSync(join(folder, 'partial'), { recursive: true })

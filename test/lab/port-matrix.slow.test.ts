@@ -7,7 +7,7 @@ import { openSite, type Site } from './drover/site.ts'
 import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 
-/** An example with one server, in the networks of the lab. */
+/** Loads an example spec, adapted to one server and the lab's networks. */
 const exampleOf = (name: string, changes: Readonly<Record<string, string>>): string =>
   Object.entries({
     'v1.36.2+k3s1': 'VERSION',

@@ -4,13 +4,13 @@ import { dirname, join } from 'node:path'
 import { hierarchies } from './control-group.ts'
 import { labsFolder } from './paths.ts'
 
-/** Something a lab needs and this machine lacks, and how to get it. */
+/** A lab requirement that this machine doesn't meet, and how to fix it. */
 export interface Missing {
   readonly what: string
   readonly how: string
 }
 
-/** Commands a lab runs on the machine, by the Debian package that has them. */
+/** The commands that a lab needs on this machine, by the Debian package that provides them. */
 const commandsOf: Readonly<Record<string, readonly string[]>> = {
   'systemd-container': ['systemd-nspawn'],
   debootstrap: ['debootstrap'],
@@ -20,10 +20,10 @@ const commandsOf: Readonly<Record<string, readonly string[]>> = {
   mount: ['mount', 'umount'],
 }
 
-// the magic number of overlayfs, see statfs(2)
+// See statfs(2).
 const overlayfs = 0x79_4c_76_30
 
-/** What this machine lacks for a lab; empty where labs run. */
+/** Lists the lab requirements that this machine doesn't meet. Empty if labs can run. */
 export function missingForLab(): Missing[] {
   if (process.platform !== 'linux') return [{ what: 'Linux', how: 'run it on a Linux machine' }]
   const rights = missingRights()

@@ -57,7 +57,7 @@ describe.skipIf(skipOrFail()).each([
     )
     const nodes = await kubectl('get', 'nodes')
     for (const name of ['worker', 'spare']) expect(nodes).toMatch(new RegExp(`^${name} +Ready`, 'm'))
-    // One server alone would mean SQLite.
+    // A spec with one server would default to SQLite.
     const after = `${specOf(['spare'])}${servers.length > 1 ? 'datastore: etcd\n' : ''}`
     expect((await site.drover(['apply', '-f', site.spec('after', after)])).stdout).toContain('Nothing to do')
   })

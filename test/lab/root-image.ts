@@ -15,10 +15,10 @@ import { run, runOrThrow } from './command.ts'
 import { withFileLock } from './file-lock.ts'
 import { cacheFolder } from './paths.ts'
 
-/** Releases of Debian that hosts can have. */
+/** The Debian releases available for lab hosts. */
 export type Suite = 'bookworm' | 'trixie'
 
-/** What a lab host has beyond Debian's minimal base: about what a small server has, and no Node. */
+/** Packages added to Debian's minimal base. They resemble a small server and don't include Node.js. */
 const packages = [
   'ca-certificates',
   'conntrack',
@@ -39,24 +39,27 @@ const packages = [
   'xz-utils',
 ]
 
-/** Not for hosts: its program lies beside the root, for the stand-in for k3s, and the package is gone again. */
+/**
+ * Installed only to get the etcd binary for the stand-in. The binary is stored next to the image root and the
+ * package is then purged.
+ */
 const besideRoot = 'etcd-server'
 
-/** Where `rootImage` leaves the program of `besideRoot`, seen from the root. */
+/** Returns the path of the etcd binary that is stored next to an image's root. */
 export const etcdOf = (root: string): string => join(root, '../etcd')
 
-/** Bump it when `finish` changes: an image is known by its recipe. */
+/** Part of the image's cache key. Bump it when `generalizeImage` changes. */
 const recipe = 2
 
-/** What a root image is asked to be: a release, and packages that somebody installed beside the usual ones. */
+/** Selects a root image by Debian release and extra packages. */
 export interface ImageSpec {
   readonly suite?: Suite
   readonly installed?: readonly string[]
 }
 
 /**
- * Path of the root file system that all hosts of a kind stand on; builds it once (about a minute), then it is
- * cached.
+ * Returns the path of the root filesystem that all hosts of one type share. The first call builds it, which
+ * takes about a minute, and later calls use the cache.
  */
 export async function rootImage(
   { suite = 'bookworm', installed = [] }: ImageSpec = {},
@@ -94,23 +97,23 @@ async function debootstrap(folder: string, suite: Suite, all: readonly string[])
   throw new Error(`debootstrap ended with ${result.code}; its last lines:\n${log}`)
 }
 
-// only the holder of the lock comes here, so what is unfinished is abandoned
+// Only the lock holder gets here, so any unfinished image was abandoned.
 function removeUnfinished(): void {
   const names = readdirSync(cacheFolder()).filter((name) => name.startsWith('unfinished-'))
   for (const name of names) rmSync(join(cacheFolder(), name), { recursive: true, force: true })
 }
 
-/** Takes the program of `besideRoot` out of the root, and removes its package there. */
+/** Copies the etcd binary out of the image and purges its package. */
 async function setAside(root: string): Promise<void> {
   copyFileSync(join(root, 'usr/bin/etcd'), etcdOf(root))
-  // or its removal script asks for the init system, which does not run here
+  // Without this policy, the package's removal script would call the init system, which isn't running.
   const policy = join(root, 'usr/sbin/policy-rc.d')
   writeFileSync(policy, '#!/bin/sh\nexit 101\n', { mode: 0o755 })
   await runOrThrow(['chroot', root, 'dpkg', '--purge', besideRoot])
   rmSync(policy)
 }
 
-/** Takes out what a host must have of its own (identity, keys) and what belongs to this machine. */
+/** Removes per-host identity and keys from the image, along with settings copied from this machine. */
 function finish(root: string): void {
   const ssh = join(root, 'etc/ssh')
   const keys = readdirSync(ssh).filter((name) => name.startsWith('ssh_host_'))

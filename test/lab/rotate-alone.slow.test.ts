@@ -31,7 +31,9 @@ describe.skipIf(skipOrFail())('a single server on SQLite', () => {
 
   const token = (user: 'server' | 'agent'): Promise<string> =>
     site.lab.host('one').must(`sed 's/.*:://; s/^[a-z]*://' /etc/rancher/k3s/drover-${user}-token`)
-  /** k3s starts once more, as after a boot, and still reads its Secrets. */
+  /**
+   * Restarts k3s, as a reboot would, and returns the test Secret's value to prove that it is still readable.
+   */
   const wordAfterRestart = async (): Promise<string> => {
     await site.lab.host('one').must('systemctl restart k3s')
     const read = ['get', ...KEPT.slice(0, 1), 'kept', '-o', 'json']

@@ -45,14 +45,14 @@ describe.skipIf(skipOrFail())('rotations in a cluster of three servers and a wor
   }, 900_000)
   afterAll(() => site.close())
 
-  /** A token as hosts have it, without its CA; one where all have the same. */
+  /** Returns the distinct tokens on these hosts, without the CA hash prefix. */
   const tokens = async (user: 'server' | 'agent', hosts: readonly string[]): Promise<readonly string[]> => {
     const read = hosts.map((name) =>
       site.lab.host(name).must(`sed 's/.*:://; s/^[a-z]*://' /etc/rancher/k3s/drover-${user}-token`),
     )
     return [...new Set((await Promise.all(read)).map((token) => token.trim()))]
   }
-  /** The servers whose k3s still goes by a token, as it wrote down at its last start. */
+  /** Returns one entry for each server whose k3s last started with this token. */
   const startedWith = async (user: 'server' | 'agent', token: string): Promise<readonly string[]> => {
     const file = `/var/lib/rancher/k3s/server/${user === 'agent' ? 'agent-' : ''}token`
     const read = SERVERS.map((name) => site.lab.host(name).must(`cat ${file}`))
@@ -67,13 +67,15 @@ describe.skipIf(skipOrFail())('rotations in a cluster of three servers and a wor
       },
       PATIENT,
     )
-  /** Each server starts once more, as after a boot, with what is on its disk and in the datastore. */
+  /** Restarts every server, as a reboot would, to prove that its files still match the datastore. */
   const restartServers = async (): Promise<void> => {
     for (const name of SERVERS) await site.lab.host(name).must('systemctl restart k3s')
     await allReady()
   }
 
-  /** A server that has only just started again doesn't vote yet: until then it's refused. */
+  /**
+   * Starts a rotation. Retries while it is refused because a server that has just restarted isn't voting yet.
+   */
   const rotate = (what: string, ...more: readonly string[]): Promise<string> =>
     until(
       `a plan for ${what}`,
@@ -87,7 +89,10 @@ describe.skipIf(skipOrFail())('rotations in a cluster of three servers and a wor
       PATIENT,
     )
 
-  /** Until when each certificate is valid that hosts report, by host and file, without the CAs. */
+  /**
+   * Returns the expiry time of each certificate that the hosts report, keyed by host and file. CAs are
+   * excluded.
+   */
   const ends = async (): Promise<ReadonlyMap<string, number>> => {
     const shown = EndsSchema.parse(JSON.parse(await site.must(['get', 'certificates', '-o', 'json'])))
     return new Map(
@@ -128,14 +133,14 @@ describe.skipIf(skipOrFail())('rotations in a cluster of three servers and a wor
     const restarts = ALL.map(
       (name) => journalsOf(site.lab.host(name), since).find(({ kind }) => kind === 'k3s.start')?.at ?? 0,
     )
-    // whoever leads etcd comes last among the servers
+    // The worker restarts last. Among the servers, the etcd leader goes last.
     expect(restarts.at(-1)).toBe(Math.max(...restarts))
     expect(new Set(restarts).size).toBe(ALL.length)
     const nodes = await site.kubectl(kubeconfig, 'get', 'nodes')
     for (const name of ALL) expect(nodes).toMatch(new RegExp(`^${name} +Ready`, 'm'))
   }, 900_000)
 
-  /** What a command prints on hosts, once where all print the same. */
+  /** Runs a command on several hosts and returns the distinct outputs. */
   const onAll = async (hosts: readonly string[], command: string): Promise<readonly string[]> => {
     const told = await Promise.all(hosts.map((name) => site.lab.host(name).must(command)))
     return [...new Set(told.map((text) => text.trim()))]

@@ -2,7 +2,10 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 
-/** vitest's global set-up: a folder for what the labs of one run build once and share, removed afterwards. */
+/**
+ * Vitest global setup. Creates a temporary directory for build output that all labs of one test run share,
+ * and removes it afterwards.
+ */
 export const setup = (): (() => void) => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-lab-run-'))
   process.env['DROVER_LAB_RUN'] = folder

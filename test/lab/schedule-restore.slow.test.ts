@@ -16,7 +16,7 @@ import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
 
-/** k3s takes longer than a minute to stop: so that a planned time falls into the restore. */
+/** Makes k3s take over a minute to stop, so that a scheduled snapshot comes due during the restore. */
 const SLOW_STOP = '[Service]\nExecStop=/bin/sleep 62\n'
 const DROP_IN = '/etc/systemd/system/k3s.service.d'
 const MINUTES_CLI = { timeoutMs: 280_000 }
@@ -125,7 +125,7 @@ describe.skipIf(skipOrFail())('a firing during a restore', () => {
         `cp -a ${folder}/${manual} ${folder}/${name}; sed -i 's/"${manual}"/"${name}"/; s/"at":[0-9]*/"at":${String(minor)}/' ${folder}/${name}/meta.json`,
       )
     }
-    // restored-2 is of the same sort: three are left.
+    // restored-2 counts toward the same limit, so three remain in total.
     await until(
       'the oldest to go',
       async () => ((await one.sh(`ls ${folder}/before-v1.31.0-1`)).code === 0 ? null : true),

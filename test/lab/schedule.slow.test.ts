@@ -54,7 +54,7 @@ describe.skipIf(skipOrFail())('a schedule on a real host', () => {
     const made = resultsOf(three)
     expect(new Set(made.map(({ name }) => name)).size).toBe(3)
     expect(made.map(({ grade }) => grade)).toEqual(['consistent', 'consistent', 'consistent'])
-    // The third took the place of the first: two good ones stay.
+    // Only two snapshots are retained, so the third replaced the first.
     await until('what is too old to go', () => (names().length === 2 ? true : null))
     expect(names()).toContain(made[2]?.name)
   })

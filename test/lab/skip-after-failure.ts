@@ -1,5 +1,5 @@
-// The tests of a top-level `describe` share hosts, and each goes on from what the last one left. After a
-// failure the rest would fail too, slowly and for misleading reasons, so they are skipped.
+// Tests in a top-level `describe` share hosts, and each builds on the previous one. After a failure the rest
+// would also fail, slowly and for misleading reasons, so they are skipped.
 import { beforeEach, type RunnerTask } from 'vitest'
 
 const skipLaterSiblings = (task: RunnerTask): void => {

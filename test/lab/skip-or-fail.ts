@@ -1,8 +1,8 @@
 import { missingForLab } from './requirements.ts'
 
 /**
- * Whether a lab test must be skipped here; says loudly why. With `CI` set it throws: there a skipped lab is a
- * failure.
+ * Returns true, and prints the reason, if this machine can't run lab tests. Throws instead when `CI` is set,
+ * so that CI never skips them silently.
  */
 export function skipOrFail(): boolean {
   const missing = missingForLab()

@@ -8,8 +8,8 @@ import { returnSysctls } from './machine-sysctls.ts'
 import { labFolder, labsFolder, labsLock, mountsUnder } from './paths.ts'
 
 /**
- * What of a lab is still on the machine: process ids, mount points (network namespaces are such), groups,
- * folders.
+ * A lab's resources that still exist on this machine: PIDs, mount points (including network namespaces),
+ * cgroups and directories.
  */
 export interface Leftovers {
   readonly processes: number[]
@@ -18,7 +18,7 @@ export interface Leftovers {
   readonly folders: string[]
 }
 
-/** Looks for everything a lab puts on the machine. */
+/** Finds all of a lab's resources on this machine. */
 export function leftoversOf(lab: string): Leftovers {
   const folder = labFolder(lab)
   return {
@@ -29,12 +29,12 @@ export function leftoversOf(lab: string): Leftovers {
   }
 }
 
-/** Ends a lab in whatever state it is and removes all of it; gives what could not be removed. */
+/** Stops and removes a lab in any state. Returns anything that couldn't be removed. */
 export function tearDown(lab: string): Promise<Leftovers> {
   return withFileLock(labsLock(), () => tearDownLocked(lab))
 }
 
-/** `tearDown` for a caller that holds the lock of the labs. */
+/** Like `tearDownLab`, for a caller that already holds the labs lock. */
 export async function tearDownLocked(lab: string): Promise<Leftovers> {
   await killGroup(lab)
   await unmountAll(labFolder(lab))
@@ -47,7 +47,7 @@ export async function tearDownLocked(lab: string): Promise<Leftovers> {
   return leftoversOf(lab)
 }
 
-/** Removes the labs whose owner died without closing them; wants the lock of the labs. */
+/** Removes labs whose owner died without closing them. The caller must hold the labs lock. */
 export async function sweepAbandoned(): Promise<void> {
   for (const lab of labNames()) {
     const owner = readLabState(lab)?.owner
@@ -55,8 +55,8 @@ export async function sweepAbandoned(): Promise<void> {
   }
 }
 
-// never follows a mount into what is not ours, and takes no folder for a lab that has no lab.json; that goes
-// last
+// Deletes nothing while mounts remain, because they lead to files that aren't ours. A directory without
+// lab.json isn't treated as a lab, so that file is removed last.
 function removeLabFolder(lab: string): void {
   const folder = labFolder(lab)
   if (!existsSync(folder) || mountsUnder(folder).length > 0) return
@@ -67,7 +67,7 @@ function removeLabFolder(lab: string): void {
   if (readdirSync(folder).length === 0) rmdirSync(folder)
 }
 
-/** Unmounts everything under a folder, what was mounted last first. */
+/** Unmounts everything under a directory, in reverse mount order. */
 export async function unmountAll(folder: string): Promise<void> {
   for (const point of mountsUnder(folder)) {
     const gone = await run(['umount', point])

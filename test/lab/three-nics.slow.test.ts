@@ -10,7 +10,7 @@ const PORTS = [22, 80, 6443, 10_250]
 const HAS_BONDS =
   'ip link add trial type bond && ip link add link trial name trial.7 type vlan id 7 && ip link del trial'
 
-/** A host's address in 10.N.0.0/24. */
+/** Returns a host's address in 10.N.0.0/24. */
 const inNetwork = (n: number, { address }: Host): string => address.replace('10.0.0.', `10.${String(n)}.0.`)
 
 const open = async (name: string): Promise<readonly [Site, Host, Host]> => {
@@ -19,7 +19,7 @@ const open = async (name: string): Promise<readonly [Site, Host, Host]> => {
   return [site, site.lab.host('server'), site.lab.host('worker')]
 }
 
-/** Makes a cluster with its nodes in this network, and gives the server's links. */
+/** Creates a cluster with the given node network, and returns the server's links from the topology. */
 const found = async (site: Site, node: string): Promise<unknown> => {
   for (const name of ['server', 'worker']) await site.join(site.lab.host(name))
   await Promise.all(['server', 'worker'].map(site.inventory))

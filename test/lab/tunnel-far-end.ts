@@ -1,5 +1,6 @@
-// Run in a namespace of the lab: passes every connection to a Unix socket on to an address there.
-// usage: node tunnel-far-end.ts SOCKET ADDRESS PORT
+// Runs in one of a lab's network namespaces and forwards every connection on a Unix socket to an address
+// there.
+// Usage: node tunnel-far-end.ts SOCKET ADDRESS PORT
 import { connect, createServer } from 'node:net'
 import { joinSockets } from './join-sockets.ts'
 

@@ -7,11 +7,11 @@ import { joinSockets } from './join-sockets.ts'
 import { labFolder } from './paths.ts'
 import type { Vantage } from './vantage.ts'
 
-/** A way from this machine into a lab, whose networks it is no part of. */
+/** A tunnel from this machine into a lab's otherwise unreachable network. */
 export interface Tunnel {
   /** A Unix socket, e.g. for `http.request({ socketPath })`. */
   readonly socketPath: string
-  /** A port on 127.0.0.1 of this machine, for clients that know no sockets. */
+  /** A port on this machine's 127.0.0.1, for clients that can't use Unix sockets. */
   readonly port: number
   close(): Promise<void>
 }
@@ -19,8 +19,8 @@ export interface Tunnel {
 const farEnd = fileURLToPath(new URL('tunnel-far-end.ts', import.meta.url))
 
 /**
- * Opens a tunnel that reaches an address and port as a vantage point would; it ends with the lab or with
- * `close`.
+ * Opens a tunnel to an address and port through a vantage point. It lasts until `close` is called or the lab
+ * is torn down.
  */
 export async function openTunnel(
   lab: string,
@@ -42,7 +42,7 @@ export async function openTunnel(
     const far = connect({ path: socketPath, allowHalfOpen: true })
     joinSockets(near, far)
   })
-  server.unref() // a tunnel keeps no process alive
+  server.unref() // a tunnel must not keep the process alive
   server.listen(0, '127.0.0.1')
   await once(server, 'listening')
   return {

@@ -10,7 +10,9 @@ import { until } from './until.ts'
 const PORTS = [22, 80, 6443, 10_250]
 const inTunnel = ({ address }: Host): string => address.replace('10.0.0.', '10.99.0.')
 
-/** WireGuard in user space, which needs no module; keys stay on the hosts. */
+/**
+ * Connects the hosts with userspace WireGuard, which needs no kernel module. Private keys stay on the hosts.
+ */
 const joinByWireguard = async (hosts: readonly Host[]): Promise<void> => {
   const keys = await Promise.all(
     hosts.map((host) => host.must('umask 077; wg genkey | tee /root/key | wg pubkey')),

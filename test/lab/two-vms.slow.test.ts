@@ -94,7 +94,7 @@ describe.skipIf(skipOrFail())('two virtual machines at home', () => {
     },
   )
 
-  /** Applies the spec with other fields for MetalLB, and waits until status says something. */
+  /** Applies the spec with changed MetalLB fields, and waits until status matches the pattern. */
   const failsWith = async (fields: object, words: RegExp): Promise<string> => {
     const file = site.spec('changed', JSON.stringify({ ...spec, addons: [{ ...spec.addons[0], ...fields }] }))
     await site.must(['apply', '-f', file, '--yes'])

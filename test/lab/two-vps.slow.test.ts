@@ -10,7 +10,10 @@ import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
 
 const example = fileURLToPath(new URL('../../deploy/examples/two-vps.yaml', import.meta.url))
-/** What the hosts have before: other than the kubelet wants. The lab gives the machine its own values back. */
+/**
+ * The hosts' initial sysctls, which differ from the values that the kubelet requires. The lab restores this
+ * machine's own values afterwards.
+ */
 const OTHERS = {
   'vm.overcommit_memory': 0,
   'vm.panic_on_oom': 0,
@@ -32,7 +35,7 @@ const NodesSchema = z.object({
   ),
 })
 
-/** Prints the alternative names on the certificate of an address. */
+/** Script that prints the subject alternative names of the API server's certificate at an address. */
 const NAMES_ON =
   "const s=require('tls').connect({host:process.argv[1],port:6443,rejectUnauthorized:false},()=>{console.log(s.getPeerCertificate().subjectaltname);s.end()})"
 
@@ -41,12 +44,12 @@ describe.skipIf(skipOrFail())('two rented machines', () => {
   let master: Host
   let worker: Host
   let kubeconfig = ''
-  /** The admin is where the lab's admin stands, and uses kubectl from there. */
+  /** The example spec, with the lab's admin machine as the admin address and allowed to use kubectl. */
   const text = readFileSync(example, 'utf8')
     .replace('v1.36.2+k3s1', 'VERSION')
     .replace('203.0.113.0/24', '10.0.0.2/32')
     .replace('# - { ports: [6443]', '- { ports: [6443]')
-    // their charts are on the Internet
+    // The add-ons' charts would need Internet access.
     .replace(/^addons:[^]*/m, '')
 
   const values = async (host: Host): Promise<SysctlValues> => {
@@ -163,8 +166,8 @@ describe.skipIf(skipOrFail())('two rented machines', () => {
     expect(there.join('')).not.toMatch(/traefik|svclb/)
     if (!site.k3s.isReal) return
     expect(await master.must('ls /var/lib/rancher/k3s/server/manifests')).not.toContain('traefik')
-    // The Service was made when the cluster came up: ServiceLB answers one with a daemon set within a second,
-    // and gives it an address.
+    // The Service was created when the cluster came up. ServiceLB would have given it a DaemonSet and an
+    // address within a second.
     expect(await kubectl('get', 'service', 'public', '-o', 'jsonpath={.status.loadBalancer}')).toBe('{}')
   })
 

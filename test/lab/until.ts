@@ -1,12 +1,12 @@
-/** `saw` is asked once it was in vain: what somebody who looks would see. */
+/** On timeout, `saw` is called once and its output is added to the error for debugging. */
 type Patience = { readonly limitMs?: number; readonly everyMs?: number; readonly saw?: () => Promise<string> }
 
-/** A poll that starts a program keeps a core busy, so the pause after it grows with the time that it took. */
+/** A poll that spawns a process keeps a core busy, so slower polls are followed by longer pauses. */
 const pauseAfter = (pollMs: number): number => Math.min(Math.max(2 * pollMs, 100), 1000)
 
 /**
- * Asks again until there is an answer that is not null, and gives it; an error after `limitMs` (default 60 s)
- * says what was waited for. To catch a state that passes quickly, set the pause with `everyMs`.
+ * Polls until the result isn't null, and returns it. After `limitMs` (default 60 s), throws an error that
+ * names `what`. Set `everyMs` to catch a short-lived state.
  */
 export const until = async <T>(
   what: string,

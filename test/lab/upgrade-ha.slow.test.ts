@@ -62,7 +62,7 @@ describe.skipIf(skipOrFail())('a newer k3s on three servers and an agent, each d
       timeoutMs: 900_000,
     })
   const run = async (): Promise<RunShown | undefined> => (await list(site, 'runs', RunSchema))[0]
-  /** The names of Nodes that Drover has cordoned, once there are some. */
+  /** Waits until Drover has cordoned at least one Node, and returns their names. */
   const drained = (): Promise<readonly string[]> =>
     until(
       'a Node that Drover has drained',

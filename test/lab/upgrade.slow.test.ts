@@ -19,7 +19,7 @@ agents: { names: [two] }
 options: { disable: [coredns, local-storage, metrics-server, servicelb, traefik] }
 `
 
-/** What was seen at one moment: the version of the API server and those of the kubelets. */
+/** The versions of the API server and the kubelets at one point in time. */
 type Seen = { readonly api: string; readonly kubelets: Readonly<Record<string, string>> }
 
 const NodesSchema = z.object({
@@ -32,7 +32,10 @@ const NodesSchema = z.object({
 })
 const VersionSchema = z.object({ gitVersion: z.string() })
 
-/** Kills k3s, and gives the version that the process which came back logs while the new binary waits. */
+/**
+ * Kills k3s and prints the version that the restarted process logs, while the new binary is still only
+ * staged.
+ */
 const KILLED = `
   pid() { systemctl show --property=MainPID --value k3s-agent; }
   old=$(pid)
@@ -41,7 +44,7 @@ const KILLED = `
   until journalctl -o cat "_PID=$(pid)" | grep -m 1 -o 'Starting k3s agent [^ ]*'; do sleep 0.2; done
   test -e /usr/local/bin/k3s-next`
 
-/** A pod on the server that ends, and does not come up again, while a file lies on its host. */
+/** A pod on the server that exits, and keeps failing, while /srv/broken exists on the host. */
 const FRAIL = `apiVersion: v1
 kind: Pod
 metadata: { name: frail }
@@ -70,7 +73,10 @@ describe.skipIf(skipOrFail())('another k3s', () => {
   const kubectl = (...args: readonly string[]): Promise<string> =>
     site.kubectl(join(site.place, 'upgraded.yaml'), ...args)
 
-  /** Null while the API server is away. The API server is asked last: it is never older than was seen. */
+  /**
+   * Returns null while the API server is down. Its version is read last, so an upgrade between the two reads
+   * can't make a kubelet look newer.
+   */
   const look = async (): Promise<Seen | null> => {
     try {
       const { items } = NodesSchema.parse(JSON.parse(await kubectl('get', 'nodes', '-o', 'json')))
@@ -143,7 +149,7 @@ describe.skipIf(skipOrFail())('another k3s', () => {
         if (now !== null) seen.push(now)
       }
     })()
-    // Its turn, which comes before that of the agent, waits meanwhile.
+    // Stopping the server's Drover agent holds back the server's upgrade, which comes before the worker's.
     await one.must('systemctl stop drover-agent')
     const killed = (async () => {
       await until(

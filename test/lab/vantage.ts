@@ -3,17 +3,20 @@ import { run, type ExecOptions, type ExecResult } from './command.ts'
 import { joinableGroup } from './control-group.ts'
 import { netFile } from './paths.ts'
 
-/** A place from which commands run: this machine's files, a network namespace of the lab. */
+/**
+ * A point on the lab's network to run commands from. It uses this machine's filesystem and one of the lab's
+ * network namespaces.
+ */
 export interface Vantage {
-  /** Its address without prefix. */
+  /** The IP address, without prefix length. */
   readonly address: string
-  /** Runs a command to its end; never throws because of what it answered. */
+  /** Runs a command and waits for it to exit. A non-zero exit code doesn't throw. */
   exec(argv: readonly string[], options?: ExecOptions): Promise<ExecResult>
-  /** Starts a command that goes on; the lab kills it at the latest when it closes. */
+  /** Starts a long-running command. The lab kills it on close if it is still running. */
   spawn(argv: readonly string[], options?: SpawnOptions): ChildProcess
 }
 
-/** Makes a vantage point of a namespace of a lab (`admin`, `stranger`, `router`). */
+/** Creates a vantage point for one of a lab's namespaces (`admin`, `stranger` or `router`). */
 export function vantageOf(lab: string, namespace: string, address: string): Vantage {
   const enter = (argv: readonly string[]): string[] => [
     ...inGroup(joinableGroup(lab, `${namespace}.exec`)),
@@ -32,7 +35,9 @@ export function vantageOf(lab: string, namespace: string, address: string): Vant
   }
 }
 
-/** The beginning of a command line that puts the command into a group first, by which the lab finds it again. */
+/**
+ * Returns an argv prefix that moves the command into a cgroup, so that the lab can find its processes later.
+ */
 export const inGroup = (procs: string): string[] => [
   'sh',
   '-c',

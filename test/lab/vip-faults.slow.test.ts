@@ -24,7 +24,7 @@ describe.skipIf(skipOrFail())(`the server with the shared address (${KEEPER}) lo
     options: { disable: ['coredns', 'local-storage', 'metrics-server', 'servicelb', 'traefik'] },
   }
   const status = async (): Promise<string> => (await site.drover(['status', 'vip'])).stdout
-  /** Through the shared address, as soon as that works. */
+  /** Runs kubectl through the virtual IP, retrying until it succeeds. */
   const kubectl = (...args: readonly string[]): Promise<string> =>
     until(
       `kubectl ${args.join(' ')}`,
@@ -40,7 +40,10 @@ describe.skipIf(skipOrFail())(`the server with the shared address (${KEEPER}) lo
     if (run?.state === 'asking' || run?.state === 'failed') throw new Error(await status())
     return run?.state === 'done' || null
   }
-  /** It dies when the first host gets a step of a kind, and is back after `meanwhile`; the run ends by itself. */
+  /**
+   * Runs a command and cuts the VIP holder's power when any host receives a step of this kind. Boots it again
+   * after `meanwhile`, and waits for the run to finish unattended.
+   */
   const dieIn = async (
     command: readonly string[],
     kind: StepKind,

@@ -40,7 +40,7 @@ describe.skipIf(skipOrFail()).each(WAYS)('three servers behind one address, by %
     writeFileSync(file, Buffer.from(data, 'base64'), { mode: 0o600 })
     return file
   }
-  /** Writes a config map through the shared address, from outside of the cluster. */
+  /** Creates a ConfigMap through the virtual IP, from outside the cluster. */
   const writes = async (name: string): Promise<boolean> => {
     const login = ['--cert', credential('certificate'), '--key', credential('key'), '--insecure']
     const body = JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name } })

@@ -14,14 +14,17 @@ const VIOLATIONS =
   'axe.run({ preload: false }).then(({ violations }) => violations.map(({ id, nodes }) => `${id} at ${nodes[0].html.slice(0, 120)}`))'
 const SIDEWAYS = 'document.documentElement.scrollWidth > document.documentElement.clientWidth'
 
-/** 320 px is also what is left of 1,280 at 400 % zoom. */
+/** 320 px is also the effective width of 1,280 px at 400% zoom. */
 const VIEWS = [
   [1_280, 'light', 'none'],
   [320, 'dark', 'none'],
   [1_280, 'dark', 'active'],
 ] as const
 
-/** A sentence that the page doesn't have shows as its code. */
+/**
+ * Finds raw message codes on the page. A message that is missing from the page's bundle is displayed as its
+ * code.
+ */
 const codesOn = async (page: Page): Promise<string[]> => {
   const text = await textOf(page, 'main')
   return Object.keys(SENTENCES).filter((code) => text.includes(code))

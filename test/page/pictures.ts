@@ -1,11 +1,11 @@
-// Draws each screen of the web page into docs/page, from a coordinator with scripted hosts.
+// Saves a screenshot of every screen of the web page to docs/page, using a coordinator with scripted hosts.
 import { setTimeout as wait } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { inPage, openBrowser } from '../kit/page/browser.ts'
 import { PageSite } from '../kit/page/page-site.ts'
 import { visitScreens } from '../kit/page/screens.ts'
 
-/** The picture is made anew each second, and so are the details of a screen after it. */
+/** The overview is rebuilt once a second, and a screen's details are refreshed after that. */
 const SETTLED_MS = 2_500
 
 const [site, browser] = await Promise.all([PageSite.open(Date.UTC(2026, 11, 14, 7)), openBrowser()])

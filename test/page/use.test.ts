@@ -89,7 +89,7 @@ describe.skipIf(hasNoBrowser())('the web page, by keyboard alone', { timeout: 12
   it('reads one stream for two tabs, outlives the tab that reads it, and a coordinator that is away', async () => {
     await sees(page, /node-6/, 'main')
     await site.enrol(7)
-    await sees(page, /node-7/, 'main') // it reads by now
+    await sees(page, /node-7/, 'main') // the first tab is now reading the stream
     const streams: string[] = []
     site.coordinator.app.server.on(
       'request',

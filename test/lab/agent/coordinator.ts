@@ -1,6 +1,6 @@
-// The half of a coordinator that agents see, as a process at a vantage point: prints what it is and then each
-// message it gets as lines of JSON; takes lines `{"t": …, "body": …}` to send to the host that connected
-// last. It is the same coordinator each time it is started with the same file.
+// Runs the agent-facing half of a coordinator as a process at a vantage point. It prints its identity and
+// then each received message as JSON lines, and sends `{"t": …, "body": …}` lines from stdin to the most
+// recently connected host. Restarting it with the same file keeps its identity.
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import process from 'node:process'
 import { createInterface } from 'node:readline'

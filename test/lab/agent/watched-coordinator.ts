@@ -2,26 +2,26 @@ import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
 import type { Lab } from '../lab.ts'
 
-/** One line that the coordinator's process said. */
+/** One JSON line printed by the test coordinator's process. */
 export type Said = {
   readonly t: string
   readonly body: Readonly<Record<string, unknown>>
   readonly nodeId?: string
 }
 
-/** A coordinator at the admin's place of a lab, with all it heard. */
+/** A test coordinator on the lab's admin machine, with every message it has received. */
 export type WatchedCoordinator = {
   readonly heard: Said[]
   readonly send: (t: string, body: unknown) => void
-  /** The first thing heard from index `from` on that fits; throws after a minute. */
+  /** Resolves with the first matching message at or after index `from`. Rejects after a minute. */
   readonly hears: (fits: (said: Said) => boolean, from?: number) => Promise<Said>
-  /** Kills its process. */
+  /** Kills the coordinator's process. */
   readonly stop: () => void
 }
 
 /**
- * Starts one, the same one each time with the same file; resolves with what an agent's configuration must
- * say, and a join token of eight uses.
+ * Starts a test coordinator, whose identity is kept in `file` across restarts. Also returns the agent's
+ * config and a join token with eight uses.
  */
 export const openCoordinator = async (
   lab: Lab,

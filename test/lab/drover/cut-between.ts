@@ -1,7 +1,7 @@
 import { outputOf } from '../command.ts'
 import type { DroverLab } from './drover-lab.ts'
 
-/** Which way nothing passes: to the host, from it, or both. */
+/** The direction of traffic to drop: to the host, from it, or both. */
 export type Way = 'in' | 'out' | 'both'
 
 const TABLE = 'cut'
@@ -10,8 +10,8 @@ const nft = async (lab: DroverLab['lab'], script: string): Promise<string> =>
   outputOf(['nft'], await lab.router.exec(['nft', '-f', '-'], { stdin: script }))
 
 /**
- * Drops all IPv4 between one address and others on the lab's bridge, one way or both; what is called
- * afterwards puts the cable back.
+ * Drops IPv4 traffic between one address and others on the lab's bridge, in one or both directions. Returns a
+ * function that heals the partition.
  */
 export const cutBetween = async (
   { lab }: Pick<DroverLab, 'lab'>,

@@ -9,44 +9,46 @@ import type { Host } from '../host.ts'
 import { inUrl } from '../network.ts'
 import { sharedRelease } from './release.ts'
 
-/** A lab with a coordinator at the admin's place and the CLI beside it. */
+/** A lab with a coordinator and the CLI on its admin machine. */
 export type DroverLab = {
   readonly lab: Lab
-  /** A folder of the admin's: the coordinator's home and log, the CLI's profile. */
+  /** The admin's directory, which holds the coordinator's data directory and log, and the CLI profile. */
   readonly place: string
   readonly url: string
-  /** Runs the CLI as the admin does; never throws because of its exit code. */
+  /** Runs the CLI on the admin machine. A non-zero exit code doesn't throw. */
   readonly drover: (args: readonly string[], options?: ExecOptions) => Promise<ExecResult>
-  /** Runs the CLI and gives its output; throws with what it said when it fails. */
+  /** Runs the CLI and returns its stdout. Throws with its output if it fails. */
   readonly must: (args: readonly string[], options?: ExecOptions) => Promise<string>
-  /** Pastes an install line on a host. */
+  /** Runs a join command on a host. */
   readonly enrol: (host: Host, line: string) => Promise<ExecResult>
   readonly startCoordinator: () => Promise<void>
-  /** Runs `drover-coordinator` with these words; throws with what it said when it fails. */
+  /** Runs `drover-coordinator` with these arguments. Throws with its stderr if it fails. */
   readonly atCoordinator: (...args: readonly string[]) => Promise<string>
-  /** SIGKILL, as a crash is. */
+  /** Simulates a coordinator crash with SIGKILL. */
   readonly killCoordinator: () => Promise<void>
-  /** Leaves lab and coordinator running when this process ends; gives a command that uses the CLI there. */
+  /**
+   * Leaves the lab and coordinator running after this process exits. Returns an example command that runs the
+   * CLI in the lab.
+   */
   readonly keep: () => string
   readonly close: () => ReturnType<Lab['close']>
 }
 
-/** Options of a lab with a coordinator. */
 export type DroverLabSpec = {
   readonly name: string
   readonly hosts: readonly string[]
   readonly isReal: boolean
   readonly defaultRoute?: false
-  /** Default: debian-12. */
+  /** Defaults to debian-12. */
   readonly kind?: HostKindName
-  /** Packages that somebody has installed on all hosts. */
+  /** Extra Debian packages to preinstall on all hosts. */
   readonly installed?: readonly string[]
-  /** Each host has so many NICs; the second and the third are in networks of the hosts alone. */
+  /** The number of NICs per host. The second and third are on host-only networks. */
   readonly nics?: 2 | 3
   readonly say?: (line: string) => void
 }
 
-/** Admin and stranger are at the first one. */
+/** The admin and outside machines reach the hosts through the first bridge. */
 const BRIDGES = [
   { name: 'br0', address: '10.0.0.1/24' },
   { name: 'br1', address: '10.10.0.1/24' },
@@ -73,10 +75,7 @@ const labOf = (spec: DroverLabSpec): LabSpec => {
   }
 }
 
-/**
- * Boots bare hosts and starts a coordinator from its release folder at the admin's place; the CLI has its
- * profile.
- */
+/** Boots fresh hosts, starts a coordinator from a release build on the admin machine, and logs the CLI in. */
 export const openDroverLab = async (spec: DroverLabSpec): Promise<DroverLab> => {
   const place = mkdtempSync(join(tmpdir(), 'drover-admin-'))
   const opening = openLab(labOf(spec))
@@ -153,7 +152,7 @@ export const openDroverLab = async (spec: DroverLabSpec): Promise<DroverLab> => 
 
 const PATIENCE = 30_000
 
-/** Up means that the CLI gets an answer. */
+/** Waits until the CLI gets a response from the coordinator. */
 const awaitUp = async (must: DroverLab['must'], child: ChildProcess, log: string): Promise<void> => {
   const began = performance.now()
   for (;;) {

@@ -5,10 +5,13 @@ import type { AddonSpec } from '@drover/protocol'
 import { parse } from 'yaml'
 import type { Site } from './site.ts'
 
-/** A spec as its file has it. */
+/** An example spec as parsed from its YAML file. */
 export type Example = Readonly<Record<string, unknown>> & { readonly addons: readonly AddonSpec[] }
 
-/** Files of the folder that `K3S_ADDONS` names, by how their names end: of an add-on, or with '' for all. */
+/**
+ * Lists an add-on's files with the given extension, in the directory named by `K3S_ADDONS`. Pass '' as the
+ * add-on for the files that all add-ons share.
+ */
 export const addonFiles = (addon: string, ending: '.tar' | '.tgz'): readonly string[] => {
   const { K3S_ADDONS: all, K3S_BIN: real } = process.env
   if (all === undefined || real === undefined || !existsSync(join(all, addon))) return []
@@ -17,7 +20,7 @@ export const addonFiles = (addon: string, ending: '.tar' | '.tgz'): readonly str
     .map((name) => join(all, addon, name))
 }
 
-/** True where an add-on can really run here. */
+/** Checks whether a real k3s and the add-on's chart are available on this machine. */
 export const canRun = (addon: string): boolean => addonFiles(addon, '.tgz').length > 0
 
 const imported = async (
@@ -30,8 +33,9 @@ const imported = async (
 }
 
 /**
- * A file of `deploy/examples` for a site: in its network, with its admin, and with those of these add-ons
- * that can run here, from the coordinator's cache. Parts of k3s whose images nobody has are off.
+ * Loads a spec from `deploy/examples` and adapts it to a site's network and admin address. Keeps the `wanted`
+ * add-ons that can run here, served from the coordinator's cache. Disables the k3s components whose images
+ * aren't available.
  */
 export const exampleFor = async (
   site: Site,
@@ -62,13 +66,13 @@ export const exampleFor = async (
   }
 }
 
-/** Applies a spec, and resolves when its run is done. */
+/** Applies a spec and waits for its run to finish. */
 export const applySpec = (site: Site, spec: object): Promise<string> =>
   site.must(['apply', '-f', site.spec('applied', JSON.stringify(spec)), '--yes', '--wait'], {
     timeoutMs: 900_000,
   })
 
-/** The plan of a spec as one line, with its exit code. */
+/** Plans a spec. Returns the exit code and the output, collapsed to one line. */
 export const planSpec = async (site: Site, spec: object): Promise<{ code: number | null; text: string }> => {
   const { code, stdout, stderr } = await site.drover([
     'plan',

@@ -3,12 +3,15 @@ import type { Host } from '../host.ts'
 import { killAgent, moment, type Moment } from './moments.ts'
 import type { Site } from './site.ts'
 
-/** What dies: a process of a host's agent, the coordinator, k3s on a host, or the whole host. */
+/**
+ * The target of an injected fault: the Drover agent, a step process, the coordinator, k3s, or the host's
+ * power.
+ */
 export type Victim = 'agent' | 'step' | 'coordinator' | 'k3s' | 'power'
 
 /**
- * One accident: as soon as a host has written a record of a step of this kind, something dies; what does not
- * come back by itself is started again.
+ * A fault that kills `victim` as soon as `host` journals a record of this type for a step of this kind. A
+ * victim that doesn't restart automatically is started again.
  */
 export type Accident = {
   readonly host: Host
@@ -17,9 +20,9 @@ export type Accident = {
   readonly victim: Victim
 }
 
-/** A whole bring-up, of which an accident may be the last thing. */
+/** Long enough for a whole cluster creation, because a fault may come at its very end. */
 const LIMIT = 280_000
-/** Several accidents are awaited at once: to look for them is not to take the processor that the run needs. */
+/** Several faults are awaited concurrently, so poll slowly enough to leave CPU for the run. */
 const EVERY = 20
 
 const againOf = (site: Site, { host, victim }: Accident): Promise<unknown> => {
@@ -30,8 +33,8 @@ const againOf = (site: Site, { host, victim }: Accident): Promise<unknown> => {
 }
 
 /**
- * Waits for the moment of an accident and lets it happen; a step that is over by then has nothing left to
- * kill, which is as good.
+ * Waits for a fault's trigger and injects the fault. If the step has already finished by then, there is
+ * nothing to kill, which is fine.
  */
 export const strike = async (site: Site, accident: Accident, since: number): Promise<void> => {
   const { host, kind, type, victim } = accident

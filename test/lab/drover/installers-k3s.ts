@@ -3,8 +3,8 @@ import type { Host } from '../host.ts'
 import type { K3sBinary } from './k3s-binary.ts'
 
 /**
- * What k3s's own installer script is told: the command with its flags, and variables of the environment;
- * `config`: what somebody wrote into config.yaml before that, as k3s-ansible does.
+ * Inputs for the upstream k3s installer: role, flags and environment. `config` is written to config.yaml
+ * beforehand, as k3s-ansible does.
  */
 export type Installed = {
   readonly role: 'server' | 'agent'
@@ -13,7 +13,7 @@ export type Installed = {
   readonly config?: string
 }
 
-/** The unit as the script writes it, each argument quoted on a line of its own. */
+/** Renders the systemd unit as the upstream installer does, with each argument quoted on its own line. */
 const unitText = ({ role, flags = [] }: Installed, unit: string): string => `[Unit]
 Description=Lightweight Kubernetes
 Documentation=https://k3s.io
@@ -69,8 +69,8 @@ const runInstaller = async (
 }
 
 /**
- * Installs and starts k3s with its own install.sh where `K3S_INSTALL_SH` names a copy, and otherwise leaves
- * the same files as that script.
+ * Installs and starts k3s with the upstream install.sh if `K3S_INSTALL_SH` points to a copy. Otherwise writes
+ * the same files that the script would.
  */
 export const installAsUpstream = async (host: Host, k3s: K3sBinary, told: Installed): Promise<void> => {
   const unit = told.role === 'server' ? 'k3s' : 'k3s-agent'
@@ -89,6 +89,9 @@ export const installAsUpstream = async (host: Host, k3s: K3sBinary, told: Instal
   })
 }
 
-/** By what it is seen that a unit has not been restarted: systemd's id of its start, and its process. */
+/**
+ * Returns a unit's invocation ID, main PID and restart count. Compare two results to check that the unit
+ * wasn't restarted.
+ */
 export const startOf = (host: Host, unit: string): Promise<string> =>
   host.must(`systemctl show -p InvocationID -p MainPID -p NRestarts ${unit}`)

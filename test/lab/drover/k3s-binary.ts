@@ -4,7 +4,7 @@ import { chmodSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { buildDouble } from '../../kit/k3s-double/build.ts'
 
-/** Which k3s a demo or a test runs on; `words` is what it says in its output. */
+/** The k3s binary that a demo or test runs, either real or the stand-in. `description` is for its output. */
 export type K3sBinary = {
   readonly path: string
   readonly isReal: boolean
@@ -17,16 +17,13 @@ const NEXT_VERSION = 'v1.36.3+k3s1'
 const REACHED = 5_000
 const DOWNLOADED = 600_000
 
-/** The binary that K3S_BIN names, or the stand-in, built into `folder`. */
+/** Returns the binary named by K3S_BIN, or builds the stand-in into `folder`. */
 export const k3sBinary = async (folder: string): Promise<K3sBinary> => {
   const named = process.env['K3S_BIN'] ?? ''
   return named === '' ? standIn(folder, VERSION) : real(named)
 }
 
-/**
- * A newer one than `now`, to upgrade to: what K3S_NEXT_BIN names where that is a real one, else another
- * stand-in.
- */
+/** Returns a newer k3s to upgrade to: K3S_NEXT_BIN if `now` is a real k3s, and otherwise a newer stand-in. */
 export const nextK3sBinary = async (folder: string, now: K3sBinary): Promise<K3sBinary> => {
   if (!now.isReal) return standIn(folder, NEXT_VERSION)
   const named = process.env['K3S_NEXT_BIN'] ?? ''
@@ -47,8 +44,8 @@ const standIn = async (folder: string, version: string): Promise<K3sBinary> => {
 }
 
 /**
- * The same, but where K3S_BIN names none and the upstream release can be reached, that release.
- * DROVER_K3S=stand-in does not ask for it.
+ * Like `k3sBinary`, but tries to download the upstream release if K3S_BIN is unset. DROVER_K3S=stand-in skips
+ * the download.
  */
 export const k3sBinaryOrRelease = async (folder: string): Promise<K3sBinary> => {
   const asks = (process.env['K3S_BIN'] ?? '') === '' && process.env['DROVER_K3S'] !== 'stand-in'
@@ -63,7 +60,10 @@ const real = (path: string): K3sBinary => {
   return { path, isReal: true, version, words: `a real k3s ${version}` }
 }
 
-/** Downloads the release and checks it by the release's own list of sums; null where it cannot be reached. */
+/**
+ * Downloads the k3s release and verifies it against the release's checksum list. Returns null if either
+ * fails.
+ */
 const released = async (folder: string): Promise<K3sBinary | null> => {
   const base = `https://github.com/k3s-io/k3s/releases/download/${encodeURIComponent(VERSION)}`
   const arm = process.arch === 'arm64'

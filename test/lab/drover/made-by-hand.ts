@@ -1,11 +1,11 @@
 import { installAsUpstream } from './installers-k3s.ts'
 import type { Site } from './site.ts'
 
-/** The hosts of a cluster that somebody made before Drover came. */
+/** The hosts of a cluster that was installed without Drover, for adoption tests. */
 export const SERVERS = ['one', 'two', 'three'] as const
 export const AGENTS = ['four', 'five'] as const
 
-/** The unit of k3s on one of them. */
+/** Returns the name of the k3s unit on one of the unmanaged cluster's hosts. */
 export const unitOn = (name: string): string =>
   SERVERS.some((server) => server === name) ? 'k3s' : 'k3s-agent'
 
@@ -13,8 +13,8 @@ const OFF = ['coredns', 'local-storage', 'metrics-server', 'servicelb', 'traefik
 const FLAGS = OFF.flatMap((name) => ['--disable', name])
 
 /**
- * Three servers and two agents by different tools: the installer script, then k3sup, then k3s-ansible, each
- * as it leaves its hosts.
+ * Installs three servers and two agents, set up as the upstream installer, k3sup and k3s-ansible would leave
+ * them.
  */
 export const madeByHand = async ({ lab, k3s }: Site): Promise<void> => {
   const [first, second, third] = SERVERS.map((name) => lab.host(name))

@@ -6,12 +6,12 @@ const TLS = '/var/lib/rancher/k3s/server/tls/etcd'
 const ASK = `curl -sS -m 2 --cacert ${TLS}/server-ca.crt --cert ${TLS}/client.crt --key ${TLS}/client.key -d '{}'`
 const LIST = 'https://127.0.0.1:2382/v3/cluster/member/list'
 
-/** A command by which etcd on a server lists its members, as JSON. */
+/** Shell command that prints a server's etcd member list as JSON. */
 export const LIST_MEMBERS = `${ASK} ${LIST}`
 
 /**
- * The same again and again, a line each time, four times a second over one connection: what is watched shares
- * its processors with who watches.
+ * Shell command that prints the etcd member list four times a second, one line each. It reuses one
+ * connection, because it shares CPUs with the cluster being measured.
  */
 export const WATCH_MEMBERS = `until [ -e ${TLS}/client.key ]; do sleep 0.25; done; exec ${ASK} --rate 4/s -w '\\n' '${LIST}?look=[1-100000]' 2>/dev/null`
 
@@ -22,8 +22,8 @@ const MembersSchema = z.object({
 })
 
 /**
- * The members as etcd itself lists them on a server, `node` without what k3s adds to it for etcd's name; an
- * error where etcd does not answer.
+ * Lists the members directly from a server's etcd. `node` is the member name without the suffix that k3s
+ * adds. Throws if etcd doesn't respond.
  */
 export const membersOn = async (
   host: Host,
@@ -34,7 +34,7 @@ export const membersOn = async (
     isLearner,
   }))
 
-/** The servers that vote, by the word of one of them, sorted. */
+/** Returns the sorted node names of the voting members, according to one server's etcd. */
 export const votersOn = async (host: Host): Promise<readonly string[]> =>
   (await membersOn(host))
     .filter(({ isLearner }) => !isLearner)

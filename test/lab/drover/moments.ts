@@ -7,7 +7,6 @@ import { groupMembers } from '../control-group.ts'
 import type { Host } from '../host.ts'
 import { until } from '../until.ts'
 
-/** One order's journal on a host. */
 export type JournalOf = {
   readonly kind: string
   readonly attempt: number
@@ -29,13 +28,16 @@ const readOne = (path: string): JournalOf[] => {
   return [{ ...order, at: received.at, records }]
 }
 
-/** The journals of a host from a time on (ms), in the order of arrival; also while it is off. */
+/**
+ * Reads a host's order journals since a Unix time in ms, in order of arrival. Also works while the host is
+ * off.
+ */
 export const journalsOf = (host: Host, since: number): JournalOf[] => {
   const folder = join(host.root, 'var/lib/drover/journal')
   const paths = readdirSync(folder)
     .filter((name) => name.endsWith('.jnl'))
     .map((name) => join(folder, name))
-  // one that was last written before is not even read: moments are looked for many times a second
+  // Skip older files without reading them, because this is polled many times a second.
   return paths
     .filter((path) => (statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0) >= since)
     .flatMap(readOne)
@@ -44,8 +46,8 @@ export const journalsOf = (host: Host, since: number): JournalOf[] => {
 }
 
 /**
- * A moment in the life of an order: the first record of that type is on the disk; awaited for two minutes,
- * with a look every 3 ms, unless something else is given.
+ * A point in an order's execution: its first record of this type is on disk. By default it is polled every 3
+ * ms for up to two minutes.
  */
 export type Moment = {
   readonly host: Host
@@ -56,7 +58,7 @@ export type Moment = {
   readonly everyMs?: number
 }
 
-/** Waits for a moment, looking every few milliseconds. */
+/** Waits until a host journals a record of the given type for a step of the given kind. */
 export const moment = ({
   host,
   kind,
@@ -74,7 +76,10 @@ export const moment = ({
     { everyMs, limitMs },
   )
 
-/** Which process of an agent: the resident one, or the child that carries out a step. */
+/**
+ * One of the Drover agent's processes: the resident service (`run`) or the child that executes a step
+ * (`run-step`).
+ */
 export type Victim = 'run' | 'run-step'
 
 const FILES: Readonly<Record<Victim, string>> = { run: '/agent.cjs', 'run-step': '/children.cjs' }
@@ -92,18 +97,21 @@ const argumentsOf = (pid: number): string[] => {
   try {
     return readFileSync(`/proc/${String(pid)}/cmdline`, 'utf8').split('\0')
   } catch {
-    return [] // it has ended
+    return [] // the process has exited
   }
 }
 
-/** SIGKILL to an agent's process, from this machine, so that no time is lost; gives how many died. */
+/**
+ * Sends SIGKILL to a Drover agent process directly from this machine, to avoid delay. Returns the number of
+ * processes killed.
+ */
 export const killAgent = (lab: string, host: Host, victim: Victim): number => {
   const pids = groupMembers(lab, host.name).filter((pid) => isVictim(pid, victim))
   for (const pid of pids) process.kill(pid, 'SIGKILL')
   return pids.length
 }
 
-/** True while a real k3s server or agent runs on a host. */
+/** Checks whether a real k3s server or agent is running on a host. */
 export const runsK3s = (lab: string, host: Host): boolean =>
   groupMembers(lab, host.name)
     .map(argumentsOf)

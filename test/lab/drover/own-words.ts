@@ -1,7 +1,7 @@
 import * as z from 'zod'
 import type { Host } from '../host.ts'
 
-/** What a host's own tools say of it: `nproc`, /proc/meminfo, `ip -j`. */
+/** A host's hardware and network as reported by `nproc`, /proc/meminfo and `ip -j`. */
 export type OwnWords = {
   readonly cores: number
   readonly memoryMb: number
@@ -25,7 +25,7 @@ const Addresses = z.array(
 )
 const Routes = z.tuple([z.object({ gateway: z.string(), dev: z.string() })])
 
-/** Asks a host's own tools. */
+/** Reads a host's CPUs, memory and network with standard tools, independently of Drover. */
 export const ownWordsOf = async (host: Host): Promise<OwnWords> => {
   const nics = Addresses.parse(JSON.parse(await host.must('ip -j address show scope global')))
   const [route] = Routes.parse(JSON.parse(await host.must('ip -j route show default')))

@@ -1,15 +1,15 @@
 import type { Host } from '../host.ts'
 
 /**
- * What a host looks like, one fact a line: files with their contents, units, links, addresses, routes,
- * mounts, processes (only those that are there all the while, and nothing that the Drover agent asks), packet
- * rules by either front end, kernel values of its network.
+ * A host's state, one item per line: files with checksums, units, links, addresses, routes, mounts,
+ * processes, iptables and nftables rules, and network sysctls. Short-lived processes and the Drover agent's
+ * subprocesses are excluded.
  */
 export type Picture = readonly string[]
 
 /**
- * Logs, the journal, timers' stamps, the stand-in's ledger, the copies that useradd leaves, the number that
- * sshd writes once it is up: what changes by itself or is no part of an installation.
+ * Paths that change on their own or aren't part of an installation, such as logs, the journal, timer stamps,
+ * the stand-in's ledger and useradd's backups. sshd's PID file is skipped for the same reason.
  */
 const LEFT_OUT = [
   '/dev',
@@ -33,7 +33,7 @@ const LEFT_OUT = [
   '/etc/gshadow-',
 ]
 
-/** Of what the kernel keeps for all hosts of the machine, or counts. */
+/** Sysctls that are counters or are shared by all hosts on this machine. */
 const COUNTED = 'nf_conntrack_(count|max|buckets)'
 
 const SCRIPT = (without: readonly string[]): string => `
@@ -62,7 +62,7 @@ agent=$(systemctl show -p MainPID --value drover-agent)
 ps -ww -eo pid=,cgroup:200=,args= | awk -v agent="$agent" -v seen="$seen" 'index(seen, " " $1 " ") && ($1 == agent || $2 !~ /drover-agent[.]service/) { $1 = $2 = ""; print substr($0, 3) }' | grep -vE '^(ps|sh|awk|sed|grep|sort|find|\\(|/lib/systemd/systemd-)|^\\[' | sed 's/^/process /' || true
 `
 
-/** Looks at a host that is quiet; paths below `without` are left out. */
+/** Captures the state of an idle host, excluding the paths in `without`. */
 export const pictureOf = async (
   host: Host,
   { without = [] }: { readonly without?: readonly string[] } = {},
@@ -71,7 +71,7 @@ export const pictureOf = async (
     .filter((line) => line !== '')
     .toSorted()
 
-/** What is in one picture and not in the other, `-` for what has gone and `+` for what has come. */
+/** Lists the differences between two fingerprints, with `-` for removed lines and `+` for added ones. */
 export const difference = (before: Picture, after: Picture): string[] => {
   const [was, is] = [new Set(before), new Set(after)]
   return [

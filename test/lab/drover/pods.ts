@@ -2,15 +2,14 @@ import type { Host } from '../host.ts'
 import { until } from '../until.ts'
 import type { Place } from './reach.ts'
 
-/** A workload on a host: ports of the host lead to it, and from where it is commands dial out. */
+/** A test pod that is reachable through host ports. Commands can run in its network namespace. */
 export type Pod = Place & { readonly ip: string }
 
-/** What the pod listens on. */
+/** The port that the test pod listens on. */
 export const POD_PORT = 8080
 
 /**
- * What opening a pod needs: `server` runs kubectl where the k3s is a real one; the `index` of the host's pod
- * network.
+ * Options for a test pod. `server` runs kubectl when k3s is real, and `index` selects the host's pod subnet.
  */
 export type PodSpec = {
   readonly on: Host
@@ -21,9 +20,9 @@ export type PodSpec = {
 }
 
 /**
- * A pod with hostPorts. On a real k3s it is one, and the CNI's portmap plugin leads the ports to it; on the
- * stand-in, which runs no pods, the same is made by hand: a namespace on cni0, the plugin's chains, and
- * flannel's masquerading of what leaves the pod network.
+ * Starts a pod with host ports. On a real k3s, the CNI portmap plugin forwards the ports. The stand-in runs
+ * no pods, so there the pod is imitated with a namespace on cni0, the plugin's iptables chains and flannel's
+ * masquerading.
  */
 export const openPod = async (spec: PodSpec): Promise<Pod> => {
   const [ip, namespace] = spec.isReal ? await startPod(spec) : await imitatePod(spec)
@@ -68,8 +67,7 @@ const manifest = ({ on, hostPorts }: PodSpec): string =>
           image: 'docker.io/library/busybox:lab',
           imagePullPolicy: 'Never',
           command: ['httpd', '-f', '-p', String(POD_PORT), '-h', '/'],
-          // One container port may be led to by one host port alone: the others are further entries of the
-          // same number.
+          // Each entry maps only one host port, so the container port is repeated for each.
           ports: hostPorts.map((hostPort) => ({
             containerPort: POD_PORT,
             hostPort,
@@ -80,7 +78,7 @@ const manifest = ({ on, hostPorts }: PodSpec): string =>
     },
   })
 
-/** kubectl on a server of a real k3s. */
+/** Runs kubectl on a server that has a real k3s. */
 export const kubectl = async (server: Host, args: readonly string[], stdin?: string): Promise<string> => {
   const { code, stdout, stderr } = await server.exec(
     ['/usr/local/bin/k3s', 'kubectl', ...args],

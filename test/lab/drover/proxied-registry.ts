@@ -1,6 +1,6 @@
-// A registry of container images that only a proxy knows, and that proxy, in one process. It has what is in an
-// archive as `docker save` writes it, and prints what it is asked to connect to.
-// usage: node proxied-registry.ts ARCHIVE KEY CERTIFICATE PORT
+// An HTTP proxy and, in the same process, a container registry that is reachable only through it. It serves
+// the image from a `docker save` archive and prints each CONNECT target.
+// Usage: node proxied-registry.ts ARCHIVE KEY CERTIFICATE PORT
 import { execFileSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { mkdtempSync, readFileSync } from 'node:fs'

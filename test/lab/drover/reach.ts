@@ -1,17 +1,17 @@
 import type { ExecOptions, ExecResult } from '../command.ts'
 
 /**
- * How a port answers a new connection: a listener, a reset (nothing listens, but the packet came through), or
- * nothing within 3 s.
+ * The outcome of a TCP connection attempt. `refused` means that the packet got through but nothing listens,
+ * and `filtered` means no response within 3 s.
  */
 export type Answer = 'open' | 'refused' | 'filtered' | 'unreachable'
 
-/** A place from which commands run: a host, or a vantage point of the lab. */
+/** Anything that can run commands on the lab's network: a host or a vantage point. */
 export type Place = { readonly exec: (argv: readonly string[], options?: ExecOptions) => Promise<ExecResult> }
 
 /**
- * A bash that reads no file before it begins: it takes a socket as its input for a remote login, and a
- * person's own files may take it seconds.
+ * Runs bash without startup files. Bash treats a socket on stdin as a remote login, and the user's rc files
+ * could take seconds.
  */
 const shell = (script: string): readonly string[] => ['timeout', '3', 'bash', '--norc', '-c', script]
 
@@ -23,15 +23,14 @@ const once = async (from: Place, ip: string, port: number): Promise<Answer> => {
 }
 
 /**
- * Connects anew over TCP; what did not answer is asked once more, since a busy machine drops a packet now and
- * then.
+ * Opens a new TCP connection. Retries once on a timeout, because a busy machine occasionally drops a packet.
  */
 export const dialTcp = async (from: Place, ip: string, port: number): Promise<Answer> => {
   const answer = await once(from, ip, port)
   return answer === 'filtered' ? once(from, ip, port) : answer
 }
 
-/** The TCP ports of these that packets come through to. */
+/** Returns the TCP ports that no firewall blocks, whether or not something listens on them. */
 export const reached = async (
   from: Place,
   ip: string,
@@ -45,8 +44,8 @@ const SEEN =
   'table inet lab-seen { set from { type ipv4_addr; flags dynamic; size 256; }; chain in { type filter hook input priority 10; policy accept; meta l4proto udp udp dport PORT update @from { ip saddr }; }; }'
 
 /**
- * Notes on a host, behind every firewall, from where datagrams to a port arrive; gives what was noted since,
- * and takes it away again.
+ * Records the source addresses of the UDP datagrams that pass all of a host's firewalls to a port. `sources`
+ * lists them, and `end` removes the rule.
  */
 export const watchUdp = async (
   on: Place,
@@ -63,11 +62,11 @@ export const watchUdp = async (
   }
 }
 
-/** Sends some datagrams to a port. */
+/** Sends three UDP datagrams to a port. */
 export const sendUdp = async (from: Place, ip: string, port: number): Promise<void> =>
   void (await from.exec(shell(`for n in 1 2 3; do echo x >/dev/udp/${ip}/${String(port)}; done`)))
 
-/** The addresses of these places from which datagrams to a port of a host come through. */
+/** Sends UDP from each sender to a host's port, and returns the source addresses that got through. */
 export const heardBy = async (
   on: Place & { readonly address: string },
   port: number,
@@ -80,7 +79,7 @@ export const heardBy = async (
   return sources.toSorted()
 }
 
-/** The status with which a web server answers; 0 where none does within 3 s. */
+/** Returns a URL's HTTP status, or 0 if there is no response within 3 s. */
 export const statusAt = async (from: Place, url: string): Promise<number> =>
   Number(
     (

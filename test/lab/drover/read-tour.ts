@@ -1,6 +1,6 @@
 /**
- * One block of the README that is typed: where, on which hosts its one line of output is pasted, and what
- * must lie there.
+ * A runnable block of the README tour: where it runs, the hosts on which its one-line output is then run, and
+ * whether it needs the k3s binary.
  */
 export type Block = {
   readonly on: string
@@ -13,7 +13,7 @@ const BLOCK = /^<!-- tour: (.*) -->\n```sh tour\n([^]*?)^```$/gm
 const FENCE = /^```sh tour$/gm
 const WHERE = /^(in the repository|on (one|each host))(?:, paste on ([a-z ]+)|(, needs k3s))?$/
 
-/** The blocks of a page that a person types, in its order; throws where one does not say where. */
+/** Parses a page's tour blocks in order. Throws if a block doesn't say where it runs. */
 export const readTour = (page: string): readonly Block[] => {
   const blocks = [...page.matchAll(BLOCK)].map(([, where = '', text = '']) => blockOf(where, text))
   const fences = page.match(FENCE)?.length ?? 0

@@ -9,8 +9,8 @@ import { withFileLock } from '../file-lock.ts'
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 
 /**
- * The release folder, built from the sources once for all labs of a test run (see `run-folder.ts`). Outside a
- * test run it is built into `out`.
+ * Returns the release directory, which is built from source once for all labs of a test run (see
+ * `run-folder.ts`). Outside a test run, it is built into `out`.
  */
 export const sharedRelease = async (out: string, say?: (line: string) => void): Promise<string> => {
   const run = process.env['DROVER_LAB_RUN']

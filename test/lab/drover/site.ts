@@ -10,34 +10,40 @@ import { until } from '../until.ts'
 import { openDroverLab, type DroverLab } from './drover-lab.ts'
 import { k3sBinary, type K3sBinary } from './k3s-binary.ts'
 
-/** A lab with a coordinator, a k3s in its cache, and hosts that are enrolled under a label `role`. */
+/** A lab with a coordinator that has k3s cached, and hosts enrolled with a `role` label. */
 export type Site = DroverLab & {
   readonly k3s: K3sBinary
   /**
-   * Enrols a host by a new line with these arguments and waits until it has an inventory (unless it has to
-   * wait itself).
+   * Enrols a host with a new join command, created with these arguments. Use `inventory` to wait for its
+   * inventory.
    */
   readonly join: (host: Host, ...args: readonly string[]) => Promise<ExecResult>
   readonly inventory: (name: string) => Promise<HostShown>
-  /** Writes a spec file at the admin's place and gives its path; `VERSION` becomes that of the k3s. */
+  /**
+   * Writes a spec file to the admin's directory and returns its path. `VERSION` is replaced with the k3s
+   * version.
+   */
   readonly spec: (name: string, text: string) => string
-  /** kubectl of the k3s binary with a kubeconfig of the admin's. */
+  /** Runs the k3s binary's kubectl on the admin machine. */
   readonly kubectl: (kubeconfig: string, ...args: readonly string[]) => Promise<string>
 }
 
-/** What a site has: hosts by name with the role that they are enrolled with, null for one that stays bare. */
+/**
+ * Options for a site. `hosts` maps each host name to its `role` label, or to null for a host that isn't
+ * enrolled.
+ */
 export type SiteSpec = {
   readonly name: string
   readonly hosts: Readonly<Record<string, string | null>>
   readonly defaultRoute?: false
   readonly kind?: HostKindName
-  /** Packages that somebody has installed on all hosts. */
+  /** Extra Debian packages to preinstall on all hosts. */
   readonly installed?: readonly string[]
-  /** Each host has so many NICs; the second and the third are in networks of the hosts alone. */
+  /** The number of NICs per host. The second and third are on host-only networks. */
   readonly nics?: 2 | 3
 }
 
-/** Opens a lab, fills the coordinator's cache and enrols the hosts by the printed line. */
+/** Creates a lab, imports k3s into the coordinator's cache and enrols the hosts with join commands. */
 export const openSite = async ({ name, hosts, ...how }: SiteSpec): Promise<Site> => {
   const work = mkdtempSync(join(tmpdir(), 'drover-site-'))
   const k3s = await k3sBinary(work)
@@ -96,11 +102,11 @@ const siteOf = (drover: DroverLab, k3s: K3sBinary, close: Site['close']): Site =
   },
 })
 
-/** A host as `drover describe host -o json` shows it. */
+/** Returns the parsed output of `drover describe host -o json`. */
 export const showHost = async (drover: DroverLab, name: string): Promise<HostShown> =>
   HostSchema.parse(JSON.parse(await drover.must(['describe', 'host', name, '-o', 'json'])))
 
-/** Things of one kind as `drover get WHAT -o json` lists them. */
+/** Returns the parsed output of `drover get WHAT -o json`. */
 export const list = async <T>(
   drover: DroverLab,
   what: 'hosts' | 'clusters' | 'runs' | 'snapshots' | 'firings',

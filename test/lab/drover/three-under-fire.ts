@@ -9,12 +9,15 @@ import { type Accident, strike } from './faults-of-run.ts'
 import { ledgerOf } from './ledger-of.ts'
 import { list, type Site } from './site.ts'
 
-/** The servers of a site that is to be put under fire, beside a worker `four`. */
+/** The servers in the fault injection tests. Their worker is named `four`. */
 export const SERVERS = ['one', 'two', 'three'] as const
 
 const example = fileURLToPath(new URL('../../../deploy/examples/ha-three.yaml', import.meta.url))
 
-/** The example with the servers by name, so that a plan and its run choose the same one to begin with. */
+/**
+ * Returns the ha-three example with explicit server names, so that a plan and its run pick the same first
+ * server.
+ */
 export const threeByName = (servers: readonly string[]): string =>
   readFileSync(example, 'utf8')
     .replace('v1.36.2+k3s1', 'VERSION')
@@ -23,8 +26,8 @@ export const threeByName = (servers: readonly string[]): string =>
     .replace(/ +spread: site.*\n/, '')
 
 /**
- * The hosts by their part in a run: who makes the cluster or has it already, who joins first and second, the
- * agent.
+ * Hosts by their role in a run: the server that creates or already has the cluster, the two joining servers
+ * in order, and the worker.
  */
 export type Parts = {
   readonly seed: Host
@@ -33,7 +36,7 @@ export type Parts = {
   readonly worker: Host
 }
 
-/** The parts that the plan of a spec gives to the hosts; whoever is a server already has the first one. */
+/** Reads the hosts' roles from a spec's plan. An existing server is always the first server. */
 export const partsOf = async (site: Site, spec: string): Promise<Parts> => {
   const planned = ForecastSchema.parse(JSON.parse(await site.must(['plan', '-f', spec, '-o', 'json'])))
   const lines = planned.phases.flatMap((phase) => phase.lines)
@@ -48,10 +51,7 @@ export const partsOf = async (site: Site, spec: string): Promise<Parts> => {
 
 const OVER: readonly string[] = ['done', 'failed', 'asking', 'cancelled', 'superseded']
 
-/**
- * Gives a command that begins a run, lets all accidents happen, each at its moment, and gives the state in
- * which the run ended.
- */
+/** Runs a command that starts a run, injects each fault at its trigger, and returns the run's final state. */
 export const runAmid = async (
   site: Site,
   command: readonly string[],
@@ -73,8 +73,8 @@ export const runAmid = async (
 }
 
 /**
- * What a cluster that came through shows: its members, and how often the stand-in's ledgers saw a beginning
- * and a member that came.
+ * A cluster's state after a run with faults: its etcd members, and the initialisations and member additions
+ * in the stand-in's ledgers.
  */
 export type End = {
   readonly voters: number
@@ -85,8 +85,8 @@ export type End = {
 }
 
 /**
- * How a cluster ended, once each of its members is healthy by its own word and the spec leaves nothing to do:
- * a host may have booted last.
+ * Returns the cluster's end state once every member is healthy and the spec has nothing left to apply. It has
+ * to wait because a host may have only just rebooted.
  */
 export const endOf = async (site: Site, cluster: string, spec: string): Promise<End> => {
   const etcd = await until(
@@ -117,8 +117,8 @@ export const endOf = async (site: Site, cluster: string, spec: string): Promise<
 }
 
 /**
- * How a cluster of the three is to end: all vote, `initialised` beginnings, nobody taken in twice; a real k3s
- * keeps no ledger.
+ * The expected end state: three voters, `initialised` initialisations and no member added twice. The counts
+ * are 0 on a real k3s, which has no ledger.
  */
 export const sameEnd = ({ k3s }: Site, initialised: number): End => ({
   voters: 3,
@@ -128,7 +128,7 @@ export const sameEnd = ({ k3s }: Site, initialised: number): End => ({
   added: k3s.isReal ? 0 : 2,
 })
 
-/** Begins the ledgers of all hosts anew. */
+/** Deletes the stand-in's ledger on every host. */
 export const forgetLedgers = async ({ lab }: Site): Promise<void> => {
   for (const host of lab.hosts()) await host.must(`rm -f ${LEDGER_FILE}`)
 }

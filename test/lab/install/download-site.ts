@@ -13,8 +13,7 @@ const root = fileURLToPath(new URL('../../..', import.meta.url))
 const read = (path: string): Buffer => readFileSync(join(root, path))
 
 /**
- * An agent to offer: its version, its program, what stands for Node (a whole binary or a script), and how it
- * is packed.
+ * An agent release to serve: its version, its program, a Node.js binary or stub script, and its compressions.
  */
 export interface Offer {
   readonly version: string
@@ -23,17 +22,17 @@ export interface Offer {
   readonly compressions: readonly ('xz' | 'gz')[]
 }
 
-/** A place that serves install.sh and the agents as a coordinator does. */
+/** A server that provides install.sh and agent archives the way a coordinator does. */
 export interface DownloadSite {
   readonly url: string
   readonly pin: string
-  /** Replaces what is on offer. */
+  /** Replaces the release being served. */
   offer(offer: Offer): Promise<void>
-  /** Spoils every archive on offer, in place. */
+  /** Flips a bit in every served archive. */
   spoil(): void
 }
 
-/** Serves at the admin's place of a lab until the lab closes. */
+/** Starts the download server on the lab's admin machine. It runs until the lab closes. */
 export const openDownloadSite = async (lab: Lab, folder: string): Promise<DownloadSite> => {
   mkdirSync(join(folder, 'www/artifacts/sha256'), { recursive: true })
   const files = ['-keyout', join(folder, 'tls.key'), '-out', join(folder, 'tls.crt')]

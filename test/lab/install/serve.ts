@@ -1,5 +1,5 @@
-// A coordinator's downloads and nothing else: `node serve.ts FOLDER PORT` serves the folder's files over TLS
-// with its tls.key and tls.crt, and says one line when it listens.
+// A fake coordinator that only serves downloads. `node serve.ts FOLDER PORT` serves FOLDER/www over TLS with
+// the folder's tls.key and tls.crt, and prints one line once it is listening.
 import { existsSync, readFileSync } from 'node:fs'
 import { createServer } from 'node:https'
 import { join } from 'node:path'

@@ -3,7 +3,10 @@ import { LAB_NODE } from '../../kit/k3s-double/build.ts'
 import type { Host } from '../host.ts'
 import type { Vantage } from '../vantage.ts'
 
-/** How a port answers a new connection: a listener, a reset, or nothing within 1.2 s. */
+/**
+ * The outcome of a TCP connection attempt. `refused` means a reset, and `filtered` means no response within
+ * 1.2 s.
+ */
 export type Answer = 'open' | 'refused' | 'filtered' | 'unreachable'
 
 const DIAL = `const [ip, port] = process.argv.slice(1)
@@ -19,12 +22,15 @@ const dialBy = async (exec: Exec, node: string, at: readonly [string, number]): 
   return stdout.trim() as Answer
 }
 
-/** Connects anew from a place outside the hosts. */
+/** Opens a new TCP connection from a vantage point. */
 export const dialFrom = (from: Vantage, ip: string, port: number): Promise<Answer> =>
   dialBy((argv) => from.exec(argv), process.execPath, [ip, port])
-/** Connects anew from a host. */
+/** Opens a new TCP connection from a lab host. */
 export const dialOn = (from: Host, ip: string, port: number): Promise<Answer> =>
   dialBy((argv) => from.exec(argv), LAB_NODE, [ip, port])
 
-/** A program that listens on these ports and greets whoever connects; without single quotes, for a shell. */
+/**
+ * A Node.js script that listens on the ports given as arguments and greets each client. It has no single
+ * quotes, so it can be quoted in a shell.
+ */
 export const LISTEN = `for (const port of process.argv.slice(1)) require("node:net").createServer((socket) => socket.on("error", () => {}).write("hello")).listen(Number(port), "::")`

@@ -9,7 +9,7 @@ import type { Host } from '../host.ts'
 
 const PROGRAM = '/opt/drover/print-etcd.mjs'
 
-/** Bundles what prints the fact into one file and gives its bytes. */
+/** Bundles `print-etcd.ts`, which prints the `etcd` fact, and returns the bundle. */
 export const bundlePrintEtcd = async (): Promise<Uint8Array> => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-print-etcd-'))
   try {
@@ -33,11 +33,11 @@ export const bundlePrintEtcd = async (): Promise<Uint8Array> => {
   }
 }
 
-/** Puts the bundled program on a host. */
+/** Writes the bundled `print-etcd` program to a host. */
 export const putPrintEtcd = (host: Host, program: Uint8Array): Promise<void> =>
   host.writeFile(PROGRAM, program)
 
-/** The fact `etcd` of a host, as its agent's reader tells it and as rules see it. */
+/** Reads a host's `etcd` fact, both as the agent reports it and as planner rules see it. */
 export const readEtcdOn = async (
   host: Host,
 ): Promise<{ readonly told: EtcdFact | null; readonly seen: EtcdMember }> => {

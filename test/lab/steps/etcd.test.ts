@@ -28,7 +28,7 @@ import {
 } from './order-site.ts'
 
 const CLUSTER: ClusterName = ClusterNameSchema.parse('home')
-/** No pods: there are no images here. */
+/** Disables everything that runs pods, because the lab has no images. */
 const BARE: K3sConfig = {
   disable: ['traefik', 'servicelb', 'metrics-server', 'local-storage', 'coredns'],
   'disable-helm-controller': true,
@@ -51,7 +51,7 @@ describe.skipIf(skipOrFail())('servers that join an etcd, by orders on real host
     return found
   }
 
-  /** What etcd itself lists on a voter, as text, by the tools of this test alone. */
+  /** Calls etcd's member API on a voter with curl, independently of Drover, and returns the raw response. */
   const askOn = (name: Server, path: string, body = '{}'): Promise<string> =>
     hostOf(name).host.must(
       `curl -sS --cacert ${TLS}/server-ca.crt --cert ${TLS}/client.crt --key ${TLS}/client.key -d '${body}' https://127.0.0.1:2382/v3/cluster/member/${path}`,
@@ -103,7 +103,7 @@ describe.skipIf(skipOrFail())('servers that join an etcd, by orders on real host
   })
   const start = async (name: Server) =>
     carryOut(hostOf(name), await putOrder(hostOf(name), 'k3s.start', { params: startOf(name) }))
-  /** Orders the vote on the first server; its records tell who gave it. */
+  /** Runs `etcd.promote` on the first server. Its records show whether the step or k3s did the promotion. */
   const promote = async (name: Server) => {
     const id = await putOrder(hostOf('one'), 'etcd.promote', { params: promoteOf(name) })
     return { end: await carryOut(hostOf('one'), id), records: await recordsOf(hostOf('one'), id) }
@@ -153,9 +153,9 @@ describe.skipIf(skipOrFail())('servers that join an etcd, by orders on real host
     expect((await listOn('one')).split(`"ID":"${told?.id ?? ''}"`)).toHaveLength(2)
   })
 
-  /** k3s gives votes too, by a clock of its own, and now and then it is quicker. */
+  /** k3s also promotes learners on its own timer, and is sometimes faster than the step. */
   const receipts: unknown[] = []
-  /** How a server joins while the first gives it its vote. */
+  /** Starts a server while the first server promotes it, and returns the outcome. */
   const joins = async (name: Server) => {
     const [started, { end, records }] = await Promise.all([start(name), promote(name)])
     const { seen, told } = await factsOn(name)
@@ -206,7 +206,7 @@ describe.skipIf(skipOrFail())('servers that join an etcd, by orders on real host
           peerURLs.includes(peer),
         )?.ID ?? null
       const member = await until('its learner', async () => idOf(await listOn('one')), { everyMs: 20 })
-      // Before that it knows of nobody, and nobody could tell it.
+      // Before it has the data it knows no peers, so it could never learn of its removal.
       await until(
         'its copy of the data',
         async () =>

@@ -47,8 +47,8 @@ describe.skipIf(skipOrFail())('the firewall of a real host, and what goes wrong'
   })
 
   /**
-   * Which rules new connections go through, by packets: nothing listens on 9000, so a reset means that it was
-   * let in.
+   * Determines the active rules by probing. Nothing listens on port 9000, so a reset means that the new rules
+   * let the packet in.
    */
   const inForce = async (): Promise<string> => {
     const [admin, stranger, opened] = await Promise.all([
@@ -61,7 +61,7 @@ describe.skipIf(skipOrFail())('the firewall of a real host, and what goes wrong'
     return opened === 'filtered' ? 'old' : 'new'
   }
 
-  /** Starts a step, and takes the power away as soon as a look in the host is true. */
+  /** Starts a step, cuts the power as soon as a shell condition succeeds in the host, and boots it again. */
   const cutAt = async (id: string, look: string): Promise<void> => {
     const cut = on.host.sh(`until ${look} >/dev/null 2>&1; do :; done`)
     await on.host.must(stepCommand(id).join(' '))
@@ -82,8 +82,7 @@ describe.skipIf(skipOrFail())('the firewall of a real host, and what goes wrong'
       await cutAt(id, look)
       expect(await inForce()).toBe('old')
       expect(await carryOut(on, id)).toMatchObject({ type: 'DONE', result: digestsOf(next()) })
-      // The step may have ended just before the power went: what it staged is gone with it then, and another
-      // order stages it.
+      // If the step finished just before the power cut, its staged rules are gone and need a new order.
       if ((await inForce()) === 'old') await stageRules(on, next(), 600_000)
       expect(await inForce()).toBe('new')
       await on.host.powerCut()

@@ -11,7 +11,9 @@ import { bundleAgent, newSite, type OrderHost, prepareHost } from './order-site.
 import { startAgent } from './resident-agent.ts'
 
 const WINDOW_MS = 5_000
-/** What is lost while a lockout lasts. Each third lockout has all that is meant to end it. */
+/**
+ * Commands that disable one of the two rollback mechanisms during a lockout. Every third lockout keeps both.
+ */
 const LOST = {
   nothing: 'true',
   'the timer of systemd': 'systemctl stop drover-firewall-revert.timer',
@@ -52,7 +54,7 @@ describe.skipIf(skipOrFail())('a host that locks everybody out', () => {
       ])
     ).join(' ')
   }
-  /** Nothing listens on the kubelet's port: a reset says that the packet came through. */
+  /** Nothing listens on the kubelet's port, so `refused` means that the packet got through. */
   const AS_KEPT = 'open refused filtered'
 
   it('is as before after each of a hundred, whatever of its dead-men and of the agent is lost', async () => {

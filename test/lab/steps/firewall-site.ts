@@ -4,14 +4,16 @@ import type { Lab } from '../lab.ts'
 import { LISTEN } from './dial.ts'
 import { bundleAgent, carryOut, newSite, type OrderHost, prepareHost, putOrder } from './order-site.ts'
 
-/** Ports that something listens on, on the guarded host itself. */
+/** Ports with a listener on the firewalled host itself. */
 export const LISTENING = [6443, 8080, 10_250] as const
-/** A port of the guarded host that leads to port 8080 of a pod, as a NodePort does. */
+/** A port on the firewalled host that forwards to a pod's port 8080, like a NodePort. */
 export const NODE_PORT = 30_080
-/** The pod's address. */
 export const POD = '10.42.0.5'
 
-/** The rules of these tests: admins reach SSH and the API, nodes the API and the kubelet, everybody nothing. */
+/**
+ * The ruleset for firewall tests: admins reach SSH and the API, nodes reach the API and the kubelet, and
+ * everything else is closed.
+ */
 export const rulesFor = (lab: Lab, more: Partial<Ruleset> = {}): Ruleset => ({
   guarded: ['eth0'],
   nodes: [lab.host('one').address, lab.host('two').address],
@@ -26,8 +28,8 @@ export const rulesFor = (lab: Lab, more: Partial<Ruleset> = {}): Ruleset => ({
 })
 
 /**
- * The pod, the DNAT that a NodePort is, a way for strangers to the pod, and the listeners; a boot leaves none
- * of it.
+ * Sets up a fake pod, a NodePort-style DNAT, a route from the outside machine to the pod, and the listeners.
+ * The host's part doesn't survive a reboot.
  */
 export const openPorts = async (lab: Lab, on: OrderHost): Promise<void> => {
   const listen = (unit: string, ports: readonly number[], before = ''): string =>
@@ -45,25 +47,25 @@ export const openPorts = async (lab: Lab, on: OrderHost): Promise<void> => {
   await lab.router.exec(['ip', 'route', 'replace', '10.42.0.0/16', 'via', on.host.address])
 }
 
-/** Prepares both hosts of a lab of firewall tests; the first is guarded. */
+/** Prepares host `one` for firewall steps and starts its pod and listeners. */
 export const openFirewallSite = async (lab: Lab): Promise<OrderHost> => {
   const on = await prepareHost(lab.host('one'), newSite(), await bundleAgent())
   await openPorts(lab, on)
   return on
 }
 
-/** Carries one step out and gives its last journal record. */
+/** Executes one step on a host and returns its last journal record. */
 export const order = async <K extends StepKind>(
   on: OrderHost,
   kind: K,
   params: StepParams<K>,
 ): ReturnType<typeof carryOut> => carryOut(on, await putOrder(on, kind, { params }))
 
-/** Stages rules for so long; SSH is the port to keep. */
+/** Stages a ruleset for a trial of `windowMs`, with SSH as the port that must stay reachable. */
 export const stageRules = (on: OrderHost, ruleset: Ruleset, windowMs = 60_000): ReturnType<typeof carryOut> =>
   order(on, 'firewall.stage', { ...toldRuleset(ruleset), windowMs, keep: [{ proto: 'tcp', port: 22 }] })
 
-/** Stages and commits rules, as after witnesses have reported. */
+/** Stages and commits a ruleset, as if the probers had confirmed it. */
 export const keepRules = async (on: OrderHost, ruleset: Ruleset): Promise<void> => {
   for (const end of [
     await stageRules(on, ruleset),
@@ -73,7 +75,7 @@ export const keepRules = async (on: OrderHost, ruleset: Ruleset): Promise<void> 
   }
 }
 
-/** Flushes all rules of a host, and resolves with the ms until Drover's are back. */
+/** Flushes a host's whole nftables ruleset and returns the milliseconds until Drover's rules are back. */
 export const flushRules = async ({ host }: OrderHost): Promise<number> =>
   Number(
     await host.must(

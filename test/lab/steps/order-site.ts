@@ -33,7 +33,7 @@ import type { Host } from '../host.ts'
 const AGENT = '/opt/drover/steps.cjs'
 const JOURNAL = '/var/lib/drover/journal'
 
-/** Bundles what carries steps out into one file and gives its bytes. */
+/** Bundles the agent's step runner into one file and returns its contents. */
 export const bundleAgent = async (): Promise<Uint8Array> => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-bundle-'))
   try {
@@ -45,13 +45,13 @@ export const bundleAgent = async (): Promise<Uint8Array> => {
   }
 }
 
-/** A coordinator's key and the two tokens of one cluster. */
+/** A coordinator's signing key and one cluster's server and agent tokens. */
 export type Site = {
   readonly key: RawKeyPair
   readonly tokens: Readonly<Record<'server-token' | 'agent-token', string>>
 }
 
-/** Makes keys and tokens for one cluster of tests. */
+/** Generates a signing key and tokens for a test cluster. */
 export const newSite = (): Site => ({
   key: generateSigningPair(),
   tokens: {
@@ -60,7 +60,7 @@ export const newSite = (): Site => ({
   },
 })
 
-/** A lab host on which orders are carried out by hand. */
+/** A lab host on which a test executes orders directly, without a coordinator or resident agent. */
 export type OrderHost = {
   readonly host: Host
   readonly id: HostId
@@ -69,7 +69,7 @@ export type OrderHost = {
   readonly count: { orders: number }
 }
 
-/** Gives a host the agent's program, its settings and its keys; nothing resident is started. */
+/** Installs the step runner, agent config and keys on a host. Doesn't start the resident agent. */
 export const prepareHost = async (host: Host, site: Site, agent: Uint8Array): Promise<OrderHost> => {
   const node = generateSigningPair()
   const seal = generateSealPair()
@@ -107,8 +107,8 @@ const sealAll = async (
 }
 
 /**
- * Writes a signed order into the host's journal and gives its id, as the resident half does when it takes one
- * over.
+ * Writes a signed order to the host's journal, as the resident agent does on receiving one, and returns its
+ * ID.
  */
 export const putOrder = async <K extends StepKind>(
   on: OrderHost,
@@ -148,7 +148,10 @@ export const putOrder = async <K extends StepKind>(
   return id
 }
 
-/** The unit and the command that carry an order out, as the resident half starts them. */
+/**
+ * Returns the systemd-run command that executes an order in a transient unit, as the resident agent starts
+ * it.
+ */
 export const stepCommand = (id: string): readonly string[] => [
   'systemd-run',
   `--unit=drover-step-${id}-1`,
@@ -163,16 +166,16 @@ export const stepCommand = (id: string): readonly string[] => [
   '1',
 ]
 
-/** The records of an order's journal on the host. */
+/** Reads the records of an order's journal on the host. */
 export const recordsOf = async (on: OrderHost, id: string): Promise<readonly JournalRecord[]> => {
   const base64 = await on.host.must(`base64 -w0 ${JOURNAL}/${id}-1.jnl`)
   return readRecords(Buffer.from(base64, 'base64')).records
 }
 
-/** As long as the longest step may take: a server that joins waits for others. */
+/** Long enough for the slowest step, a joining server that waits for the others. */
 const MOST = 600_000
 
-/** Starts an order's step and waits for its unit to end; gives the last record. */
+/** Runs an order's step, waits for its unit to exit and returns the last journal record. */
 export const carryOut = async (on: OrderHost, id: string): Promise<JournalRecord | undefined> => {
   const [program = '', ...rest] = stepCommand(id)
   const ran = await on.host.exec([program, '--wait', ...rest], { timeoutMs: MOST })
@@ -183,10 +186,12 @@ export const carryOut = async (on: OrderHost, id: string): Promise<JournalRecord
   return last
 }
 
-/** The claim that the cluster of these tests has. */
+/** Returns the claim of the test cluster, given its first server. */
 export const claimOf = (seed: OrderHost): Claim => ({ cluster: CLUSTER, incarnation: 1, seed: seed.id })
 
-/** Progress as the child left it beside the journal. */
+/**
+ * Reads the progress report that the step process wrote next to its journal. Returns null if there is none.
+ */
 export const saidOf = async (on: OrderHost, id: string): Promise<OrderReport | null> => {
   const text = await on.host.sh(`cat ${JOURNAL}/${id}-1.said`)
   return text.code === 0 ? (JSON.parse(text.stdout) as OrderReport) : null

@@ -8,8 +8,8 @@ import type { OrderHost } from './order-site.ts'
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 
 /**
- * The resident agent as it is installed, with a coordinator that is not there: it looks after the host alone.
- * The folder is for what is built.
+ * Installs and starts the resident agent with an unreachable coordinator, so that it maintains the host on
+ * its own. `folder` receives the build output.
  */
 export const startAgent = async (on: OrderHost, folder: string): Promise<void> => {
   const { node } = runtimeFor(ownArch(), { root, cache: join(root, 'node_modules/.cache/drover-package') })

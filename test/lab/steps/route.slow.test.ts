@@ -35,7 +35,7 @@ const REQUEST = RequestIdSchema.parse('req-aaaaaaaaaaaaaaaa')
 const KEEP: StepParams<'route.keep'> = { services: '10.43.0.0/16', iface: 'eth0' }
 const OURS = `default via ${ROUTE.gateway} dev ${ROUTE.link} proto static metric ${String(ROUTE.metric)}`
 
-/** All of a host that the step and its undo may change. */
+/** Captures everything on a host that `route.keep` and its undo may change. */
 const network = (host: Host): Promise<string> =>
   host.must(
     'ls /sys/class/net | sort; ip -4 route | sort; find /etc/systemd/system -newer /etc/machine-id -name "drover-route*" -print; systemctl list-units --all --no-legend --plain "drover-route*"',
@@ -50,7 +50,7 @@ describe.skipIf(skipOrFail())('a host without a default route', () => {
 
   const defaults = async ({ host }: OrderHost): Promise<string> =>
     (await host.must('ip -4 route show default')).trim()
-  /** The way that the kernel would take; no packet is sent. */
+  /** Returns the route that the kernel would choose, without sending a packet. */
   const way = async ({ host }: OrderHost, to: string): Promise<string> => {
     const asked = await host.exec(['ip', '-4', 'route', 'get', to])
     return asked.code === 0 ? asked.stdout.replace(/ uid[\s\S]*/, '').trim() : asked.stderr.trim()
@@ -169,7 +169,7 @@ describe.skipIf(skipOrFail())('a host without a default route', () => {
     await one.host.must(
       `systemd-run -q --unit=drover-agent --property=RuntimeDirectory=drover ${LAB_NODE} --lite-mode /opt/drover/agent.cjs run`,
     )
-    // As late as systemd-networkd puts a default route that it got by DHCP.
+    // 1024 is the metric that systemd-networkd gives a default route from DHCP.
     await one.host.must(`ip route add default via ${lab.gateway} metric 1024`)
     expect(await way(one, '8.8.8.8')).toContain(`via ${lab.gateway} dev eth0`)
     await until('the made link to go', async () =>

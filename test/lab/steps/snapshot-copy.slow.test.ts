@@ -19,7 +19,7 @@ network: { node: 10.0.0.0/24 }
 snapshots: false
 `
 const LONG = { timeoutMs: 280_000 }
-/** Random bytes in a table of their own: a datastore that takes a while to copy. */
+/** Script that adds 300 MiB of random data to the datastore, so that its upload takes a while. */
 const FATTEN = `const db = new (require('node:sqlite').DatabaseSync)('/var/lib/rancher/k3s/server/db/state.db', { timeout: 20000 });
 db.exec('CREATE TABLE filler (x)'); const put = db.prepare('INSERT INTO filler VALUES (randomblob(1048576))'); for (let n = 0; n < 300; n += 1) put.run(); db.close()`
 

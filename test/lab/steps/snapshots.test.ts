@@ -21,7 +21,7 @@ import {
 const CLUSTER = ClusterNameSchema.parse('home')
 const REQUEST = RequestIdSchema.parse('req-aaaaaaaaaaaaaaaa')
 const SERVER = '/var/lib/rancher/k3s/server'
-/** No pods: there are no images here. */
+/** Disables everything that runs pods, because the lab has no images. */
 const BARE: K3sConfig = {
   disable: ['traefik', 'servicelb', 'metrics-server', 'local-storage', 'coredns'],
   'disable-helm-controller': true,
@@ -120,7 +120,7 @@ describe.skipIf(skipOrFail())('a snapshot and the way back, by orders on a real 
       type: 'DONE',
       result: { objects: taken.objects, aside: `${SERVER}/db.before-2` },
     })
-    // No k3s has been at it: it is the snapshot alone, to the byte.
+    // k3s hasn't opened the database yet, so it is byte-identical to the snapshot.
     expect(await one.host.must(`ls -A ${SERVER}/db; sha256sum < ${SERVER}/db/state.db`)).toBe(
       `state.db\n${taken.sha256}  -\n`,
     )

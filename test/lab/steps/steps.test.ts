@@ -19,7 +19,7 @@ import {
   stepCommand,
 } from './order-site.ts'
 
-/** Looks until it is true; the test's own time limit ends it. */
+/** Polls until the condition is true. Only the test's own timeout stops it. */
 const until = async (isTrue: () => Promise<boolean>): Promise<void> => {
   while (!(await isTrue())) await new Promise((resolve) => setTimeout(resolve, 20))
 }

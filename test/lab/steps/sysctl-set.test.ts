@@ -5,8 +5,8 @@ import { skipOrFail } from '../skip-or-fail.ts'
 import { bundleAgent, carryOut, newSite, type OrderHost, prepareHost, putOrder } from './order-site.ts'
 
 /**
- * Other than the kubelet wants, so that there is something to set and to put back; the lab gives the machine
- * its own values back.
+ * Initial sysctls that differ from the kubelet's, so that the step has something to set and restore. The lab
+ * restores this machine's own values afterwards.
  */
 const OTHERS = {
   'vm.overcommit_memory': 0,
@@ -56,7 +56,7 @@ describe.skipIf(skipOrFail())('kernel values on a real host', () => {
 
   it('are there again after a boot, set by systemd', async () => {
     await one.host.powerCut()
-    await lab.router.exec(['sh', '-c', 'echo 7 >/proc/sys/kernel/panic']) // the kernel is the machine's: its values outlive the power cut
+    await lab.router.exec(['sh', '-c', 'echo 7 >/proc/sys/kernel/panic']) // the kernel is shared with this machine, so a power cut doesn't reset its values
     await one.host.boot()
     expect(await values()).toEqual(KUBELET_SYSCTLS)
   })
