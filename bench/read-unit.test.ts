@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { readUnit } from './read-unit.ts'
 
 test.each(['drover-agent', 'drover-coordinator'] as const)(
-  'the options of Node in the unit of %s end where its program begins',
+  "reads only the Node.js options, not the program's arguments, from the %s unit",
   (name) => {
     const { options } = readUnit(name)
     expect(options.length).toBeGreaterThan(0)

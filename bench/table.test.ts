@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { tableOf } from './table.ts'
 
-test('a column is as wide as its widest cell, and one that nobody uses is not there', () => {
+test('pads each column to its widest cell and omits unused columns', () => {
   expect(
     tableOf([
       { name: 'a', value: '1 MB', ratio: '2.00' },

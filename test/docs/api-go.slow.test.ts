@@ -10,7 +10,7 @@ const hasGo = spawnSync('go', ['version']).status === 0
 const without = hasGo ? '' : ' (skipped: it needs go, and a proxy for its modules)'
 
 it.skipIf(!hasGo)(
-  `the client that the page of the API generates in Go lists hosts, plans, approves, and meets a refusal${without}`,
+  `the Go client from the API docs lists hosts, plans, approves and handles an error response${without}`,
   { timeout: 900_000 },
   async () => {
     const { folder, typed } = here

@@ -13,7 +13,7 @@ const { typed } = here
 /** A fallback for `jq -r .FIELD FILE` on machines without jq. */
 const JQ = `command -v jq > /dev/null || jq() { node -p 'JSON.parse(fs.readFileSync(process.argv[2]))[process.argv[1].slice(1)]' "$2" "$3"; }`
 
-it('its lines of curl list hosts, plan, approve and meet a refusal', async () => {
+it('the curl examples in the API docs list hosts, plan, approve and get the documented error', async () => {
   const { stdout } = await run('bash', ['-euc', `${JQ}\n${typed('sh api')}`], { cwd: here.folder })
   const [hosts, started, refused] = stdout.replaceAll('}{', '}\n{').replace(']{', ']\n{').split('\n')
   expect(JSON.parse(hosts ?? '')).toMatchObject([{ name: 'node-1' }, { name: 'node-2' }])
@@ -25,7 +25,7 @@ it('its lines of curl list hosts, plan, approve and meet a refusal', async () =>
   })
 })
 
-it('its client in TypeScript compiles, and does the same', { timeout: 300_000 }, async () => {
+it('the TypeScript client in the API docs compiles, lists hosts, plans, approves and handles an error', { timeout: 300_000 }, async () => {
   const { folder } = here
   const env = { ...process.env, NODE_EXTRA_CA_CERTS: 'drover.crt' }
   symlinkSync(`${ROOT}test/node_modules`, join(folder, 'node_modules'))
@@ -53,7 +53,7 @@ it('its client in TypeScript compiles, and does the same', { timeout: 300_000 },
   expect(await client()).toContain('Error: the spec has 2 errors (spec.invalid)')
 })
 
-it('the description has no error that a linter finds', async () => {
+it('the OpenAPI document passes the linter', async () => {
   const config = await loadConfig({ customExtends: ['recommended'] })
   const problems = await lint({ ref: `${ROOT}openapi/openapi.json`, config })
   // Events are sent as text, so nothing references their schema.

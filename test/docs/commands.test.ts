@@ -61,12 +61,12 @@ const typed = readPages().flatMap((page) =>
     ),
 )
 
-describe('commands in the pages', () => {
-  it.each(typed)('$at $args', async ({ args }) => {
+describe('drover commands in the docs', () => {
+  it.each(typed)('the CLI accepts the command at $at: $args', async ({ args }) => {
     expect(await faultOf(args)).toBeNull()
   })
 
-  it('there are many of them, and a wrong one is found', async () => {
+  it('the check covers more than 30 commands and detects invalid ones', async () => {
     expect(typed.length).toBeGreaterThan(30)
     expect(await faultOf(['aply', '-f', 'x'])).toMatch(/unknown command/)
     expect(await faultOf(['apply', '-f', 'x', '--now'])).toMatch(/unknown option/)
@@ -77,7 +77,7 @@ describe('commands in the pages', () => {
     ).toEqual([['get', 'hosts'], ['login']])
   })
 
-  it('verbs named in the text exist', () => {
+  it('every subcommand mentioned in the docs exists', () => {
     const verbs = new Set(buildProgram(silent).commands.map((command) => command.name()))
     const named = readPages().flatMap((page) =>
       codeOf(page).flatMap((code) => /^drover ([a-z-]+)/.exec(code)?.[1] ?? []),

@@ -48,14 +48,14 @@ const hostsFor = (spec: ClusterSpec): readonly HostView[] => {
   )
 }
 
-describe.each(findFiles('deploy/examples/*.yaml'))('%s', (path) => {
+describe.each(findFiles('deploy/examples/*.yaml'))('example spec %s', (path) => {
   const parsed = parseSpec(readPage(path).text)
 
-  it('parses', () => {
+  it('parses without errors', () => {
     expect(parsed.faults).toEqual([])
   })
 
-  it('settles, and its forecast becomes quiet', () => {
+  it('resolves and produces a plan that starts k3s with no warnings or errors', () => {
     if (parsed.spec === null) throw new Error('it does not parse')
     const { input, ...chosen } = buildInput({ hosts: hostsFor(parsed.spec), spec: parsed.spec })
     const made = forecast(input, chosen)
@@ -66,13 +66,13 @@ describe.each(findFiles('deploy/examples/*.yaml'))('%s', (path) => {
   })
 })
 
-describe('pieces of specs in the pages', () => {
+describe('spec snippets in the docs', () => {
   const pieces = readPages()
     .flatMap(blocksOf)
     .filter((block) => block.info === 'yaml')
     .map((block) => [`${block.page}:${String(block.line)}`, block.body.join('\n')] as const)
 
-  it.each(pieces)('%s fits the schema', (_at, text) => {
+  it.each(pieces)('the snippet at %s matches the spec schema', (_at, text) => {
     const whole = {
       cluster: 'home',
       k3s: { version: 'v1.36.2+k3s1' },

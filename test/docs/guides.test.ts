@@ -4,8 +4,8 @@ import { blocksOf, findFiles, readPage } from './pages.ts'
 const adding = findFiles('docs/guides/add-a-*.md')
 const decisions = findFiles('docs/adr/*.md')
 
-describe('guides', () => {
-  it('there is one for each thing to add', () => {
+describe('contributor guides', () => {
+  it('every extension point has a guide', () => {
     expect(adding.map((path) => path.slice('docs/guides/add-a-'.length))).toEqual([
       'check.md',
       'fact.md',
@@ -16,7 +16,7 @@ describe('guides', () => {
     ])
   })
 
-  it.each(adding)('%s is one screen with at most six boxes', (path) => {
+  it.each(adding)('%s fits on one screen and has at most six checklist items', (path) => {
     const { text } = readPage(path)
     const boxes = text.match(/^- \[ \] /gm) ?? []
     expect(boxes.length).toBeGreaterThan(2)
@@ -25,8 +25,8 @@ describe('guides', () => {
   })
 })
 
-describe('decisions', () => {
-  it('are numbered without a gap and named in the map', () => {
+describe('architecture decision records', () => {
+  it('ADRs are numbered without gaps and linked from the docs index', () => {
     const map = readPage('docs/README.md').text
     expect(decisions.map((path) => path.slice('docs/adr/'.length, 'docs/adr/'.length + 4))).toEqual(
       decisions.map((_, at) => String(at + 1).padStart(4, '0')),
@@ -34,7 +34,7 @@ describe('decisions', () => {
     expect(decisions.filter((path) => !map.includes(`](${path.slice('docs/'.length)})`))).toEqual([])
   })
 
-  it.each(decisions)('%s is a page of context, decision and consequences', (path) => {
+  it.each(decisions)('%s is one page with Context, Decision and Consequences sections', (path) => {
     const { text } = readPage(path)
     expect([...text.matchAll(/^## (.+)$/gm)].map(([, title]) => title)).toEqual([
       'Context',
@@ -46,10 +46,10 @@ describe('decisions', () => {
   })
 })
 
-describe('the tour of the README', () => {
+describe('the README tour', () => {
   const blocks = blocksOf(readPage('README.md')).filter((block) => block.info === 'sh tour')
 
-  it('says above each block where it is typed', () => {
+  it('every tour block has a comment above it that says where to run it', () => {
     expect(blocks.length).toBeGreaterThan(8)
     const form =
       /^<!-- tour: (?:in the repository|on (?:one|each host)(?:, needs k3s|, paste on [a-z]+(?: [a-z]+)*)?) -->$/

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest'
 
 const root = join(import.meta.dirname, '../..')
 
-it('no example writes a kubeconfig to a name that a spec could have', () => {
+it("examples write kubeconfigs only to *.kubeconfig files, so they can't overwrite a spec", () => {
   const files = globSync(['README.md', 'docs/**/*.md', 'packages/cli/src/commands/*.ts'], { cwd: root })
   const targets = files.flatMap((file) =>
     [...readFileSync(join(root, file), 'utf8').matchAll(/drover kubeconfig [^\n>`|]*> *([\w./-]+)/g)].map(

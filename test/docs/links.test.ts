@@ -25,12 +25,12 @@ const faultOf = (page: Page, link: string): string | null => {
 const linksOf = (page: Page): readonly string[] =>
   [...proseOf(page).matchAll(/\]\(([^)\s]+)\)/g)].map(([, link = '']) => link)
 
-describe('links', () => {
-  it.each(readPages().map((page) => [page.path, page] as const))('of %s lead somewhere', (_path, page) => {
+describe('links in the docs', () => {
+  it.each(readPages().map((page) => [page.path, page] as const))('%s has no broken links', (_path, page) => {
     expect(linksOf(page).flatMap((link) => faultOf(page, link) ?? [])).toEqual([])
   })
 
-  it('there are links, and one that leads nowhere is found', () => {
+  it('the check covers more than 50 links and detects broken ones', () => {
     expect(readPages().flatMap(linksOf).length).toBeGreaterThan(50)
     expect(faultOf(readPage('README.md'), 'docs/nothing.md')).toBe('README.md: docs/nothing.md: no such file')
     expect(faultOf(readPage('README.md'), 'docs/README.md#nothing')).toBe(
@@ -38,7 +38,7 @@ describe('links', () => {
     )
   })
 
-  it('the map names every page of docs', () => {
+  it('the docs index links to every page', () => {
     const map = readPage('docs/README.md')
     const known = linksOf(map).map((link) => join('docs', link))
     expect(

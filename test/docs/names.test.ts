@@ -24,26 +24,26 @@ const { scripts } = JSON.parse(readFileSync(`${ROOT}package.json`, 'utf8')) as {
 describe.each(readPages().map((page) => [page.path, page] as const))('%s', (_path, page) => {
   const codes = codeOf(page)
 
-  it('names paths of the repository that are there', () => {
+  it('mentions only repository paths that exist', () => {
     const paths = codes.filter((code) => OURS.test(code) && !code.includes(' '))
     expect(paths.filter((path) => !existsSync(ROOT + solid(path)))).toEqual([])
   })
 
-  it('names source files that are there', () => {
+  it('mentions only source files that exist', () => {
     const names = codes.filter(
       (code) => SOURCE.test(code) && !PATTERNS.has(code) && !code.startsWith('coordinator.'),
     )
     expect(names.filter((name) => !baseNames.has(name))).toEqual([])
   })
 
-  it('names scripts that are there', () => {
+  it('mentions only npm scripts that exist', () => {
     const typed = [...codes, ...blocksOf(page).flatMap((block) => block.body)].flatMap((text) => [
       ...text.matchAll(/npm run ([a-z:]+)/g),
     ])
     expect(typed.map(([, name = '']) => name).filter((name) => !Object.hasOwn(scripts, name))).toEqual([])
   })
 
-  it('names variables of the environment that something reads', () => {
+  it('mentions only environment variables that the code reads', () => {
     const texts = [...codes, ...blocksOf(page).flatMap((block) => block.body)]
     const names = new Set(texts.flatMap((text) => text.match(/\b(?:DROVER|K3S)_[A-Z0-9_]+\b/g) ?? []))
     const read = [...names].filter((name) =>

@@ -29,22 +29,22 @@ const leavesOf = (schema: Schema, path = ''): readonly string[] => {
 const fieldsOf = (path: string): readonly string[] =>
   [...readPage(path).text.matchAll(/^\| `([^`]+)` \|/gm)].map(([, field = '']) => field)
 
-describe('the references', () => {
-  it('the spec has exactly the fields of the schema', () => {
+describe('reference docs', () => {
+  it('the spec reference lists exactly the fields of the schema', () => {
     // A schema with an ID is placed under `$defs`, and the root only refers to it.
     const whole = z.toJSONSchema(ClusterSpecSchema, { io: 'input' }) as Schema
     const schema = whole.$defs?.['ClusterSpec'] ?? whole
     expect(fieldsOf('docs/reference/spec.md').toSorted()).toEqual([...leavesOf(schema)].toSorted())
   })
 
-  it('the files name what Drover keeps on a host, and where k3s has its own', () => {
+  it('the files reference lists the paths that Drover and k3s use on a host', () => {
     const text = readPage('docs/reference/files.md').text
     const own = Object.values(DROVER)
     const k3s = [K3S.binary, K3S.dropIn, K3S.serverToken, K3S.agentToken, K3S.data]
     expect([...own, ...k3s].filter((path) => !text.includes(path))).toEqual([])
   })
 
-  it('the wire names every message, close code and beginning', () => {
+  it('the wire reference lists every message, close code and magic prefix', () => {
     const page = readPage('docs/reference/wire.md')
     const codes = new Set(codeOf(page))
     const wanted = [

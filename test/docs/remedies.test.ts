@@ -26,14 +26,14 @@ const fieldsIn = (text: string): readonly string[] =>
     return /[a-z][A-Z]/.test(word) || (rest.length > 0 && isField(first))
   })
 
-describe('what people are told to do', () => {
-  it('names fields of a spec that exist', () => {
+describe('remedies and next steps shown to users', () => {
+  it('mention only spec fields that exist', () => {
     const named = ADVICE.flatMap(fieldsIn).filter((field) => !ELSEWHERE.includes(field))
     expect(named.length).toBeGreaterThan(10)
     expect([...new Set(named)].filter((field) => !isField(field))).toEqual([])
   })
 
-  it('a field that does not exist is found', () => {
+  it("the check detects a spec field that doesn't exist", () => {
     expect(fieldsIn('Set `nodeName`, k3s.versions or firewall.admins in /etc/x.yaml')).toEqual([
       'nodeName',
       'k3s.versions',

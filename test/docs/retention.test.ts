@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { RETENTION } from '../../packages/coordinator/src/store/retention.ts'
 import { readPage } from './pages.ts'
 
-it('the page says how long each thing stays, as the coordinator does', () => {
+it("the retention docs match the coordinator's retention periods", () => {
   const rows = readPage('docs/reference/retention.md')
     .text.split('\n')
     .filter((line) => /^\| .* \| \d+ \|/.test(line))

@@ -129,24 +129,24 @@ const dice = (seed: number): ((sides: number) => number) => {
   }
 }
 
-describe.each(findFiles('deploy/examples/*.yaml'))('%s', (path) => {
+describe.each(findFiles('deploy/examples/*.yaml'))('example spec %s', (path) => {
   const { text } = readPage(path)
   const { spec } = parseSpec(text)
 
-  it.each(Object.entries(SAME))('says the same with %s', (_way, save) => {
+  it.each(Object.entries(SAME))('parses to the same spec when saved with %s', (_way, save) => {
     const saved = outcome(save(text))
     expect(saved.faults).toEqual([])
     expect(saved.spec).toEqual(spec)
   })
 
-  it.each(Object.entries(TOLD))('with %s gets one message', (_way, [save, reason]) => {
+  it.each(Object.entries(TOLD))('reports exactly one error when saved with %s', (_way, [save, reason]) => {
     const { faults } = outcome(save(text))
     expect(faults).toEqual([
       { ...faults[0], line: expect.any(Number) as number, reason: expect.stringMatching(reason) as string },
     ])
   })
 
-  it('says the same in several such ways at once', () => {
+  it('parses without errors when several formatting variants are combined', () => {
     const names = Object.keys(SAME).filter((name) => typeof SAME[name]?.(text) === 'string')
     for (let seed = 1; seed <= 10; seed += 1) {
       const roll = dice(seed)
@@ -156,7 +156,7 @@ describe.each(findFiles('deploy/examples/*.yaml'))('%s', (path) => {
     }
   })
 
-  it('gets few messages, in our words, for any slip of the hand', () => {
+  it('reports at most three errors, free of library jargon, for a random typo', () => {
     for (let seed = 1; seed <= 60; seed += 1) {
       const roll = dice(seed)
       const at = roll(text.length)

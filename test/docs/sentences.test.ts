@@ -17,7 +17,7 @@ const sources = ['agent', 'cli', 'coordinator', 'protocol'].flatMap((name) =>
 /** These codes appear only in plans stored by 0.1.0, which must stay readable. */
 const RETIRED = ['finding.rotate-old-agent', 'finding.firewall-outside']
 
-it('every sentence is said somewhere', () => {
+it('every message code is used in the source', () => {
   const all = sources.join('\n')
   expect(Object.keys(SENTENCES).filter((code) => !all.includes(`'${code}'`))).toEqual(RETIRED)
 })

@@ -10,7 +10,7 @@ it("only the root package.json has Drover's version", () => {
   expect(new Set(others.map(versionOf))).toEqual(new Set(['0.0.0']))
 })
 
-it('no page names a release file by a version, which the next release would outdate', () => {
+it('no doc page puts a version in a release file name, which the next release would outdate', () => {
   const named = readPages().filter(({ path }) =>
     /drover-(?:agent-)?\d+\.\d+\.\d+/.test(readFileSync(ROOT + path, 'utf8')),
   )

@@ -50,7 +50,7 @@ describe.skipIf(skipOrFail())('add-ons', () => {
       .split('\n')
       .flatMap((line) => line.split('/')[1] ?? [])
 
-  test('come with the cluster, are changed, and go with all that they made', async () => {
+  test('installs an add-on with the cluster, updates it, and removes it with all its resources', async () => {
     writeFileSync(join(site.place, 'web.yaml'), web('first'))
     const apps = 'addons:\n  - { name: apps, manifest: web.yaml }\n'
     expect(await apply(apps)).toMatchObject([{ name: 'apps', applied: true, ready: true, said: null }])

@@ -9,7 +9,7 @@ import { until } from './until.ts'
 
 const NAMES = [...SERVERS, ...AGENTS]
 
-describe.skipIf(skipOrFail())('three servers and two agents that different tools made', () => {
+describe.skipIf(skipOrFail())('adopting three servers and two agents installed by different tools', () => {
   let site: Site
   beforeAll(async () => {
     site = await openSite({
@@ -22,7 +22,7 @@ describe.skipIf(skipOrFail())('three servers and two agents that different tools
   const starts = (): Promise<readonly string[]> =>
     Promise.all(NAMES.map((name) => startOf(site.lab.host(name), unitOn(name))))
 
-  test('are taken over and given back without a restart, and bear a restart each time', async () => {
+  test('adopts and releases the cluster without restarting k3s, and the cluster survives a restart after each', async () => {
     const { lab } = site
     await madeByHand(site)
     await Promise.all(NAMES.map((name) => site.join(lab.host(name))))

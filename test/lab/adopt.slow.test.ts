@@ -12,7 +12,7 @@ const OFF = ['coredns', 'local-storage', 'metrics-server', 'servicelb', 'traefik
   name,
 ])
 
-describe.skipIf(skipOrFail())('a k3s that its own installer made', () => {
+describe.skipIf(skipOrFail())('adopting a cluster installed by the upstream k3s installer', () => {
   let site: Site
   beforeAll(async () => {
     site = await openSite({ name: 'adopted', hosts: { one: null, two: null, three: null } })
@@ -84,7 +84,7 @@ describe.skipIf(skipOrFail())('a k3s that its own installer made', () => {
     expect((await site.drover(['status', 'mine'])).stdout).not.toContain('wrong values')
   }
 
-  test('is taken over without a restart, and is like any other from then on', async () => {
+  test('adopts the cluster without a restart, then snapshots, repairs, grows and releases it like any other', async () => {
     const { lab, k3s } = site
     const [one, two, three] = [lab.host('one'), lab.host('two'), lab.host('three')]
     await installAsUpstream(one, k3s, {

@@ -13,7 +13,7 @@ import { skipOrFail } from './skip-or-fail.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 
-describe.skipIf(skipOrFail())('the resident agent on a real host', () => {
+describe.skipIf(skipOrFail())('the Drover agent on a systemd host', () => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-agent-'))
   let lab: Lab
   let host: Host
@@ -54,7 +54,7 @@ describe.skipIf(skipOrFail())('the resident agent on a real host', () => {
     rmSync(folder, { recursive: true })
   })
 
-  test('enrols, keeps its keys to itself and forgets the token', async () => {
+  test('enrols, stores its keys with private permissions and deletes the join token', async () => {
     const open = await coordinator.hears((said) => said.t === 'open')
     expect(open.body).toMatchObject({
       agentVersion: '1.2.3',
@@ -79,7 +79,7 @@ describe.skipIf(skipOrFail())('the resident agent on a real host', () => {
     )
   })
 
-  test('tells hardware, network and state of a bare host', async () => {
+  test('reports the hardware, network and state inventory of a fresh host', async () => {
     const inventory = sections(await coordinator.hears((said) => said.t === 'inventory'))
     expect(inventory.hardware).toMatchObject({ os: { distro: 'Debian GNU/Linux', hostname: 'one' } })
     expect(inventory.network?.defaultRoute).toMatchObject({
@@ -106,7 +106,7 @@ describe.skipIf(skipOrFail())('the resident agent on a real host', () => {
     })
   })
 
-  test('notices an address that comes, and a port and a k3s that are not ours', async () => {
+  test("reports a new address, a port in use and a k3s that Drover didn't install", async () => {
     const from = coordinator.heard.length
     coordinator.send('observe', { everyMs: 500, forMs: 20_000 })
     await host.must(
@@ -134,14 +134,14 @@ describe.skipIf(skipOrFail())('the resident agent on a real host', () => {
     await host.must('systemctl stop holder; rm /usr/local/bin/k3s')
   })
 
-  test('reads logs for people', async () => {
+  test("returns a unit's log lines on request", async () => {
     coordinator.send('logs.read', { id: 'q1', unit: 'drover-agent', lines: 50 })
     const chunk = await coordinator.hears((said) => said.t === 'logs.chunk')
     expect(chunk.body).toMatchObject({ re: 'q1', end: true })
     expect(JSON.stringify(chunk.body)).toContain('enrolled: h-')
   })
 
-  test('tells the components of k3s apart in the real journal, and says where that dropped lines', async () => {
+  test('splits the k3s journal by component and marks where journald dropped lines', async () => {
     const lines = [
       '{"level":"info","caller":"embed/etcd.go:133","msg":"configuring socket options"}',
       'I1121 09:38:29.528093     104 kubelet_node_status.go:396] "Error getting the current node"',
@@ -177,7 +177,7 @@ describe.skipIf(skipOrFail())('the resident agent on a real host', () => {
     expect(await search('containerd')).toMatchObject([{ at: 1_795_253_901_500, text: containerd }])
   })
 
-  test('comes back as the same host after a kill and after a power cut', async () => {
+  test('reconnects with the same identity after SIGKILL and after a power cut', async () => {
     const first = await coordinator.hears((said) => said.t === 'open')
     for (const [cut, boots] of [
       [() => host.must('systemctl kill -s KILL drover-agent'), 1],
@@ -198,7 +198,7 @@ describe.skipIf(skipOrFail())('the resident agent on a real host', () => {
     }
   })
 
-  test('goes on without a coordinator and finds it again', async () => {
+  test('keeps running while the coordinator is down and reconnects when it returns', async () => {
     const before = await pid()
     coordinator.stop()
     await stateIs('connecting')
@@ -208,7 +208,7 @@ describe.skipIf(skipOrFail())('the resident agent on a real host', () => {
     expect(await pid()).toBe(before)
   })
 
-  test('ends cleanly when it is asked to', async () => {
+  test('exits cleanly when systemd stops it', async () => {
     await host.must('systemctl stop drover-agent')
     expect(await host.must('systemctl show -p Result --value drover-agent')).toBe('success\n')
   })

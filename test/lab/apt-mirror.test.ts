@@ -18,7 +18,7 @@ describe('aptMirror', () => {
     vi.unstubAllEnvs()
   })
 
-  it('reads one-line sources with options, and takes neither comments nor other suites', () => {
+  it('parses one-line sources with options, ignoring comments and other suites', () => {
     const lines = [
       '# deb http://comment.example/debian bookworm main',
       'deb http://other.example/debian trixie main',
@@ -29,7 +29,7 @@ describe('aptMirror', () => {
     expect(aptMirror('bookworm', etcApt)).toBe('http://right.example/debian')
   })
 
-  it('reads stanzas with comments in them and lists over several lines, and leaves out what is not enabled', () => {
+  it('parses deb822 stanzas with comments and multi-line lists, ignoring disabled ones', () => {
     const text = `Types: deb
 Enabled: no
 URIs: http://off.example/debian
@@ -48,12 +48,12 @@ Components: main
     expect(aptMirror('bookworm', etcApt)).toBe('http://right.example/debian')
   })
 
-  it('takes the mirror of another release where apt has no source for this one', () => {
+  it("falls back to another release's mirror when apt has no source for the requested one", () => {
     writeFileSync(join(etcApt, 'sources.list'), 'deb http://right.example/debian bookworm main')
     expect(aptMirror('trixie', etcApt)).toBe('http://right.example/debian')
   })
 
-  it('says what to set where apt knows no mirror, and takes what is set', () => {
+  it('asks for DROVER_LAB_MIRROR when apt has no mirror, and uses it once set', () => {
     expect(() => aptMirror('bookworm', etcApt)).toThrow('DROVER_LAB_MIRROR')
     vi.stubEnv('DROVER_LAB_MIRROR', 'http://set.example/debian')
     expect(aptMirror('bookworm', etcApt)).toBe('http://set.example/debian')

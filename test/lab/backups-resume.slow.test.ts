@@ -30,7 +30,7 @@ table inet stall {
 }
 END`
 
-describe.skipIf(skipOrFail())('a server loses power during an upload', () => {
+describe.skipIf(skipOrFail())('a server loses power during a backup upload', () => {
   let site: Site
   let first = ''
   let lost = ''
@@ -62,7 +62,7 @@ describe.skipIf(skipOrFail())('a server loses power during an upload', () => {
     return names.trim().replaceAll('node/', '').split('\n').toSorted()
   }
 
-  test('backups resume once it is replaced', async () => {
+  test('backups resume after the dead server is replaced', async () => {
     const { lab } = site
     first = (await takeSnapshot()).name
     await backupOf(first)
@@ -90,7 +90,7 @@ describe.skipIf(skipOrFail())('a server loses power during an upload', () => {
     ).toContain('Saved to')
   })
 
-  test('a restore of a snapshot from before deletes the Node of the replaced server', async () => {
+  test("restoring a snapshot from before the replacement deletes the replaced server's Node", async () => {
     const output = await site.must(
       ['restore', 'home', '--snapshot', first, '--confirm', 'home', '--wait'],
       LONG,

@@ -39,7 +39,7 @@ const isNodePassword = (line: string): boolean =>
  */
 type Pictures = { readonly bare: Picture; readonly enrolled: Picture }
 
-describe.skipIf(skipOrFail())('two bare hosts become a cluster and bare hosts again', () => {
+describe.skipIf(skipOrFail())('cluster lifecycle on two fresh hosts, from enrolment to uninstall', () => {
   let site: Site
   let one: Host
   let two: Host
@@ -84,7 +84,7 @@ describe.skipIf(skipOrFail())('two bare hosts become a cluster and bare hosts ag
   })
   afterAll(() => site.close())
 
-  test('the pasted line says what it does, and both keys for people to compare', () => {
+  test('the join command prints what it installs and both key fingerprints', () => {
     for (const said of pasted)
       expect(said).toMatch(
         /service +drover-agent.service[^]*this host's key +[0-9a-f-]{19}\n +coordinator's key +[0-9a-f-]{19}\nThis host is enrolled/,
@@ -92,7 +92,7 @@ describe.skipIf(skipOrFail())('two bare hosts become a cluster and bare hosts ag
     expect(pasted).toHaveLength(2)
   })
 
-  test('the hosts show what they say of themselves', async () => {
+  test("each host's inventory matches the hardware and network seen on the host", async () => {
     for (const host of [one, two]) {
       const { inventory, labels, state, online } = await site.inventory(host.name)
       expect({ labels, state, online }).toEqual({
@@ -122,7 +122,7 @@ describe.skipIf(skipOrFail())('two bare hosts become a cluster and bare hosts ag
       )
   })
 
-  test('a plan changes nothing; in a pipe, apply without --yes waits for approval', async () => {
+  test('plan changes nothing, and a non-interactive apply without --yes waits for approval', async () => {
     const file = site.spec('small', text)
     planned = ForecastSchema.parse(JSON.parse(await site.must(['plan', '-f', file, '-o', 'json'])))
     const asked = await site.drover(['apply', '-f', file])
@@ -139,7 +139,7 @@ describe.skipIf(skipOrFail())('two bare hosts become a cluster and bare hosts ag
     expect(approved).toMatch(/run (run-[a-z2-7]{16}) done\n$/)
   })
 
-  test('what the forecast named exists, and nothing beside it was put into /etc and /usr/local', async () => {
+  test('the run creates every file and unit in the plan, and nothing else in /etc or /usr/local', async () => {
     const lines = planned.phases.flatMap((phase) => phase.lines)
     expect(lines.map((line) => `${line.kind} ${line.host}`).toSorted()).toEqual([
       'binary.install one',
@@ -179,7 +179,7 @@ describe.skipIf(skipOrFail())('two bare hosts become a cluster and bare hosts ag
     }
   })
 
-  test('status shows it, the kubeconfig works', async () => {
+  test('status shows both nodes as ready and the kubeconfig works', async () => {
     const status = await site.must(['status', 'home'])
     expect(status).toContain('API up')
     for (const host of [one, two])
@@ -196,14 +196,14 @@ describe.skipIf(skipOrFail())('two bare hosts become a cluster and bare hosts ag
     expect(readFileSync(join(site.place, 'coordinator.log'), 'utf8')).not.toContain('client-key-data')
   })
 
-  test('both hosts have recorded a line of the audit log', async () => {
+  test('both hosts record a checkpoint of the audit log', async () => {
     const verified = (): Promise<string> => site.must(['audit', 'verify'])
     await expect
       .poll(verified, { timeout: 60_000, interval: 2_000 })
       .toMatch(/recorded by (?:one, two|two, one)\./)
   })
 
-  test('the same spec again is quiet, and k3s was initialised and started once', async () => {
+  test('reapplying the same spec does nothing, and k3s was initialised and started only once', async () => {
     const again = await site.drover(['apply', '-f', join(site.place, 'small.yaml')])
     expect(again.code).toBe(0)
     expect(again.stdout).toContain('Nothing to do')
@@ -213,7 +213,7 @@ describe.skipIf(skipOrFail())('two bare hosts become a cluster and bare hosts ag
     ])
   })
 
-  test('a label and an option of the spec are written, and k3s is restarted for the option alone', async () => {
+  test('applies a new label and a new option, and restarts k3s only for the option', async () => {
     const changed = text
       .replace(
         'agents:\n  select: { role: worker }',
@@ -246,7 +246,7 @@ describe.skipIf(skipOrFail())('two bare hosts become a cluster and bare hosts ag
     ])
   })
 
-  test('a host of a cluster is not removed, and a cluster is not deleted, by a slip', async () => {
+  test('refuses to remove or uninstall a cluster member, or to delete a cluster without confirmation', async () => {
     const removed = await site.drover(['remove', 'host', 'two', '--confirm', 'two'])
     expect(removed).toMatchObject({
       code: 3,
@@ -264,7 +264,7 @@ describe.skipIf(skipOrFail())('two bare hosts become a cluster and bare hosts ag
     expect(await site.must(['status', 'home'])).toContain('API up')
   })
 
-  test('the deleted cluster leaves the hosts as they were, with what was theirs', async () => {
+  test("deleting the cluster restores the hosts' previous state and keeps the user's own files", async () => {
     await site.must(['delete', 'cluster', 'home', '--confirm', 'home', '--wait'], { timeoutMs: 280_000 })
     expect(await list(site, 'clusters', ClusterSchema)).toEqual([])
     const [last] = await list(site, 'runs', RunSchema)
@@ -277,7 +277,7 @@ describe.skipIf(skipOrFail())('two bare hosts become a cluster and bare hosts ag
     expect(await one.readFile(OWN)).toBe('# mine\ndebug: false\n')
   })
 
-  test('a removed host is refused from then on', async () => {
+  test('the coordinator refuses connections from a removed host', async () => {
     await site.must(['remove', 'host', 'one', '--confirm', 'one'])
     const state = await until('the refusal', async () => {
       const shown = await one.must('cat /run/drover/agent-state.json')
@@ -287,7 +287,7 @@ describe.skipIf(skipOrFail())('two bare hosts become a cluster and bare hosts ag
     expect(await site.must(['get', 'hosts', '-o', 'name'])).toBe('two\n')
   })
 
-  test('the uninstalled agent leaves nothing', async () => {
+  test('uninstalling the Drover agent leaves nothing behind', async () => {
     for (const host of [one, two]) {
       expect(await uninstall(host)).toMatchObject({ code: 0, stderr: '' })
       const left = difference(pictures.get(host)?.bare ?? [], await pictureOf(host))

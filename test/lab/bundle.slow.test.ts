@@ -83,7 +83,7 @@ const openOrigins = async (site: Site): Promise<Origins> => {
   }
 }
 
-describe.skipIf(skipOrFail() || !canRun('traefik') || !hasTools)('two rented machines, from a bundle', () => {
+describe.skipIf(skipOrFail() || !canRun('traefik') || !hasTools)('air-gapped install of the two-vps example from a bundle', () => {
   let site: Site
   let origins: Origins
   const folder = (): string => join(site.place, 'usb')
@@ -117,20 +117,20 @@ describe.skipIf(skipOrFail() || !canRun('traefik') || !hasTools)('two rented mac
     origins.close()
   })
 
-  test("a chart that doesn't exist, and an image for another architecture, are named", async () => {
+  test('drover bundle reports a missing chart and an image for the wrong architecture', async () => {
     const [none, other] = [await bundle('traefik-9.9.9.tgz'), await bundle('traefik.tgz', 'arm64')]
     expect([none.code, none.stderr]).toEqual([1, expect.stringMatching(/traefik-9\.9\.9\.tgz.*404/s)])
     expect([other.code, other.stderr]).toEqual([1, expect.stringContaining('is for amd64 alone')])
   })
 
-  test('is asked for by its spec until it has been imported', async () => {
+  test("planning the bundle's spec reports the missing chart until the bundle is imported", async () => {
     const made = await bundle('traefik.tgz')
     expect([made.code, made.stderr]).toEqual([0, expect.not.stringContaining('not in it')])
     const { stdout } = await site.drover(['plan', '-f', join(folder(), 'two-vps.yaml')])
     expect(stdout).toContain("the chart of add-on traefik isn't in the coordinator's cache")
   })
 
-  test('come up without any origin: Traefik answers anyone on the worker, and nobody on the server', async () => {
+  test('installs with all download servers offline, and Traefik is public on the worker but closed on the server', async () => {
     origins.close()
     await site.must(['artifacts', 'import', folder()], LONG)
     await site.must(['apply', '-f', join(folder(), 'two-vps.yaml'), '--yes', '--wait'], LONG)

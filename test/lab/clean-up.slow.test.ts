@@ -46,7 +46,7 @@ const isSetByK3s = (line: string): boolean =>
 const left = (before: Picture | undefined, now: Picture): readonly string[] =>
   difference(before ?? [], now).filter((line) => !isNodePassword(line) && !isSetByK3s(line))
 
-describe.skipIf(skipOrFail())('a host is as it was', () => {
+describe.skipIf(skipOrFail())('cleanup on customized hosts', () => {
   let site: Site
   const bare = new Map<Name, Picture>()
   const host = (name: Name): Host => site.lab.host(name)
@@ -62,7 +62,7 @@ describe.skipIf(skipOrFail())('a host is as it was', () => {
   })
   afterAll(() => site.close())
 
-  test.each(NAMES)('after its cluster was deleted: %s', async (name) => {
+  test.each(NAMES)('deleting the cluster restores the previous state of the %s host', async (name) => {
     const without = { without: ['/var/lib/drover'] }
     const enrolled = await pictureOf(host(name), without)
     await site.must(['apply', '-f', site.spec(name, spec(name)), '--yes', '--wait'], { timeoutMs: 280_000 })
@@ -73,7 +73,7 @@ describe.skipIf(skipOrFail())('a host is as it was', () => {
     expect(left(enrolled, await pictureOf(host(name), without))).toEqual([])
   })
 
-  test.each(NAMES)('after the Drover agent was removed: %s', async (name) => {
+  test.each(NAMES)('uninstalling the Drover agent restores the original state of the %s host', async (name) => {
     await host(name).must('sh /opt/drover/current/install.sh --uninstall')
     expect(left(bare.get(name), await pictureOf(host(name)))).toEqual([])
   })

@@ -10,7 +10,7 @@ const SPEC =
   'cluster: home\nk3s: { version: VERSION }\nservers: { names: [one] }\nnetwork: { node: 10.0.0.0/24 }\n'
 
 // Slow because a clone is considered gone only after two minutes without contact.
-describe.skipIf(skipOrFail())('a copied host', () => {
+describe.skipIf(skipOrFail())('a cloned host', () => {
   let site: Site
   let one: Host
 
@@ -20,7 +20,7 @@ describe.skipIf(skipOrFail())('a copied host', () => {
   })
   afterAll(() => site.close())
 
-  test('a copy of a host, keys and all, is seen and told; neither gets an order until the copy is gone and a person says so', async () => {
+  test('reports a clone that uses the same keys, and sends no orders to either machine until the clone is gone and the operator approves', async () => {
     const clone = await site.lab.addHost({ name: 'clone', copyOf: 'one' })
     const finding = await until(
       'the clone to be noticed',

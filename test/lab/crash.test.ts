@@ -17,7 +17,7 @@ const cut = (...words: string[]) =>
 describe.skipIf(skipOrFail())('npm run lab', () => {
   afterEach(() => tearDown(name))
 
-  it('comes up again after a kill -9 of the first, and goes down without leaving anything', async () => {
+  it('up succeeds after an earlier up was killed with SIGKILL, and down leaves nothing behind', async () => {
     const first = cut('2')
     // Kill it while its hosts are booting: they already have processes, but the lab isn't marked as up yet.
     while (leftoversOf(name).processes.length < 8) await delay(10)
@@ -31,7 +31,7 @@ describe.skipIf(skipOrFail())('npm run lab', () => {
     expect(down.code).toBe(0)
   })
 
-  it('lists, runs a command with its exit code, cuts the power and boots', async () => {
+  it("lists hosts, passes on a command's exit code, cuts a host's power and boots it", async () => {
     await command('up', '1')
     const listed: unknown = JSON.parse((await command('list', '-o', 'json')).stdout)
     expect(listed).toMatchObject([{ name: 'node-1', address: '10.0.0.11', state: 'on' }])
@@ -54,7 +54,7 @@ describe.skipIf(skipOrFail())('npm run lab', () => {
     expect((await command('list')).stderr).toContain('there is no lab')
   })
 
-  it('says what it wants of the one who asks', async () => {
+  it('prints help, and exits with 2 on invalid arguments', async () => {
     expect(await command('--help')).toMatchObject({
       code: 0,
       stdout: expect.stringContaining('power-cut HOST') as string,
@@ -65,10 +65,10 @@ describe.skipIf(skipOrFail())('npm run lab', () => {
   })
 })
 
-describe.skipIf(skipOrFail())('the kernel values without a namespace', () => {
+describe.skipIf(skipOrFail())("sysctls that aren't namespaced", () => {
   afterEach(() => tearDown(name))
 
-  it('are put back when the last lab goes, also when a host wrote them', async () => {
+  it('are restored when the last lab goes down, even if a lab host changed them', async () => {
     const values = () =>
       runOrThrow([
         'cat',

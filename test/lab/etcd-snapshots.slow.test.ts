@@ -32,7 +32,7 @@ const isSealed = (copy: Buffer): boolean =>
   copy.length % 512 === 32 &&
   createHash('sha256').update(copy.subarray(0, -32)).digest().equals(copy.subarray(-32))
 
-describe.skipIf(skipOrFail())('snapshots of three servers on etcd', () => {
+describe.skipIf(skipOrFail())('snapshots of a three-server etcd cluster', () => {
   let site: Site
   let kubeconfig = ''
   const host = (name: string): Host => site.lab.host(name)
@@ -64,7 +64,7 @@ describe.skipIf(skipOrFail())('snapshots of three servers on etcd', () => {
   })
   afterAll(() => site.close())
 
-  test('one that is asked for is taken through a server that does not lead, as etcd gives it, with what was written before', async () => {
+  test("takes a manual snapshot on a follower, in etcd's own format and including earlier writes", async () => {
     await site.kubectl(kubeconfig, 'create', 'configmap', 'dear', '-n', 'default', '--from-literal=a=b')
     const leads = await leader()
     const taken = await take()
@@ -90,7 +90,7 @@ describe.skipIf(skipOrFail())('snapshots of three servers on etcd', () => {
     ).toBe('700\n600\netcd.db\nmeta.json\n')
   })
 
-  test('each server fires the schedule for itself, one after the other, under one name; one copy of a name is enough', async () => {
+  test('every server takes the scheduled snapshot in turn under the same name, and only one is backed up', async () => {
     const done = await until(
       'a planned time that all three have done',
       async () => {
@@ -117,7 +117,7 @@ describe.skipIf(skipOrFail())('snapshots of three servers on etcd', () => {
     expect(copied.filter((one) => one.copied !== null)).toHaveLength(1)
   })
 
-  test('a disk without room is told before anything is written, each server is tried, and what was there stays', async () => {
+  test('reports a full disk before writing, tries every server and keeps existing snapshots', async () => {
     const before = (await snapshots()).filter(({ name }) => name.startsWith('manual-'))
     for (const name of NAMES) await host(name).must(`mount -t tmpfs -o size=20m tmpfs ${FOLDER}`)
     try {
@@ -134,7 +134,7 @@ describe.skipIf(skipOrFail())('snapshots of three servers on etcd', () => {
     for (const one of before) expect(isSealed(fileOf({ name: one.name, on: one.host ?? '' }))).toBe(true)
   })
 
-  test('it is taken through another while a server is without power', async () => {
+  test('takes the snapshot on another server while one is powered off', async () => {
     await host('two').powerCut()
     await until('two to be missed', async () =>
       (await site.must(['status', 'home'])).includes(' silent ') ? true : null,

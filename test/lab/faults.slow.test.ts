@@ -55,7 +55,7 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
   const forget = (cluster: string): Promise<string> =>
     site.must(['delete', 'cluster', cluster, '--confirm', cluster, '--wait'], { timeoutMs: 200_000 })
 
-  describe('said by the forecast', () => {
+  describe('errors reported in the plan', () => {
     const CASES = [
       ['a host that nobody knows', { server: 'ghost' }, 'there is no host called ghost'],
       [
@@ -69,7 +69,7 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
         'there is no SHA-256 on record for k3s v1.36.2+k3s1 on amd64',
       ],
     ] as const
-    test.each(CASES)('%s', async (_what, about, finding) => {
+    test.each(CASES)('rejects %s and changes nothing', async (_what, about, finding) => {
       const said: string[] = []
       expect(
         await changesOf(async () => {
@@ -107,7 +107,7 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
           "one has a k3s that Drover didn't install: /usr/local/bin/k3s, /etc/systemd/system/k3s.service",
       },
     ] as const
-    test.each(HOST_CASES)('$what, and no longer once it is mended', async ({ spoil, mend, finding }) => {
+    test.each(HOST_CASES)('rejects a host with $what, and accepts it once that is fixed', async ({ spoil, mend, finding }) => {
       await one.must(spoil)
       const said: string[] = []
       expect(
@@ -125,7 +125,7 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
     })
   })
 
-  describe('said by the host', () => {
+  describe('errors reported by the host', () => {
     /**
      * Runs a command that is expected to fail. Checks that the host is unchanged, both afterwards and after
      * the cluster is deleted.
@@ -141,7 +141,7 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
       return `${String(code)} ${stdout}${stderr}\n${status}`
     }
 
-    test('a file of the cache that is not what it was: the hash tells', async () => {
+    test('detects a corrupted binary in the cache by its checksum', async () => {
       const file = join(site.place, 'coordinator', 'artifacts', sha256)
       const good = readFileSync(file)
       appendFileSync(file, '\n')
@@ -154,7 +154,7 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
       expect(said).toContain('Correct the hash in the spec, or replace the file at its origin.')
     })
 
-    test('a hash of the spec that no file of the import folder has', async () => {
+    test("reports that no file in the import directory matches the spec's checksum", async () => {
       await one.writeFile('/var/lib/drover/import/k3s', readFileSync(site.k3s.path))
       const said = await failing(() =>
         applied({ k3s: `version: VERSION, origin: file, sha256: { amd64: ${WRONG} }` }),
@@ -164,7 +164,7 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
       )
     })
 
-    test('a disk that runs full after the approval was asked for', async () => {
+    test('pauses the run when the disk fills up between plan and approval', async () => {
       const shown = await site.drover(['apply', '-f', site.spec('fault', specOf({}))])
       await one.must('mount -t tmpfs -o size=300m tmpfs /var/lib/rancher')
       const asked = await site.drover(['approve', idIn(shown.stderr, 'fc'), '--wait'], { timeoutMs: 200_000 })
@@ -180,14 +180,14 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
     })
   })
 
-  describe('one host, two clusters, its own policy and the import folder', () => {
+  describe('host policy, competing plans and the import directory', () => {
     const fromFile = (): Parameters<typeof specOf>[0] => ({
       k3s: `version: VERSION, origin: file, sha256: { amd64: ${sha256} }, images: { amd64: [{ name: extra.tar, sha256: ${hashOf('an image')} }] }`,
     })
     let run = ''
     let other = ''
 
-    test('VETO stops everything, and says so', async () => {
+    test('a VETO file blocks every step, and status explains why', async () => {
       await one.writeFile('/var/lib/drover/import/images-of-any-name', 'an image')
       await one.must('touch /etc/drover/VETO')
       const asked = await site.drover(['apply', '-f', site.spec('other', specOf({ cluster: 'other' }))])
@@ -206,7 +206,7 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
       )
     })
 
-    test('a host that is promised is not promised twice', async () => {
+    test("a host assigned to one cluster can't be assigned to another", async () => {
       expect(await site.drover(['approve', other])).toMatchObject({
         code: 3,
         stderr: expect.stringMatching(
@@ -221,7 +221,7 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
       expect(await site.must(['get', 'clusters', '-o', 'name'])).toBe('home\n')
     })
 
-    test('a kind that the policy denies is refused, the others are carried out', async () => {
+    test('the host refuses a step kind that its policy denies and executes the others', async () => {
       await one.writeFile(
         '/etc/drover/policy.json',
         JSON.stringify({ version: 1, deny_types: ['k3s.start'] }),
@@ -237,7 +237,7 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
       expect(await one.sh('systemctl is-enabled k3s')).toMatchObject({ stdout: 'disabled\n' })
     })
 
-    test('without them the same run goes on to its end, from the import folder alone', async () => {
+    test('once VETO and the policy are removed, the run completes using only the import directory', async () => {
       await one.must('rm /etc/drover/policy.json')
       await site.must(['retry', run, '--wait'], { timeoutMs: 200_000 })
       expect(await site.must(['status', 'home'])).toMatch(/^one +server +.*connected +active +ready/m)
@@ -251,8 +251,8 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
     })
   })
 
-  describe('who is who', () => {
-    test('a host of a cloned template is a host of its own, and told of', async () => {
+  describe('host identity', () => {
+    test('a host cloned from a template enrols separately, with a warning about its machine-id', async () => {
       const twin = await site.lab.addHost({ name: 'twin', machineId: two.machineId })
       await site.join(twin)
       expect(await site.must(['describe', 'host', 'twin'])).toContain(
@@ -261,7 +261,7 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
       expect((await showHost(site, 'twin')).id).not.toBe((await showHost(site, 'two')).id)
     })
 
-    test('a host is replaced only where it is away', async () => {
+    test('refuses to replace a host that is online or unknown', async () => {
       expect(await site.drover(['install-line', '--replace', 'two'])).toMatchObject({
         code: 3,
         stderr: expect.stringContaining("two is connected, so it hasn't been reinstalled") as string,
@@ -272,7 +272,7 @@ describe.skipIf(skipOrFail() || (process.env['K3S_BIN'] ?? '') !== '')('bad inpu
       })
     })
 
-    test('a reinstalled host takes its name and labels back, and the old one is refused', async () => {
+    test('a reinstalled host takes over its old name and labels, and the old installation is refused', async () => {
       const before = await showHost(site, 'two')
       const mac = (await two.must('cat /sys/class/net/eth0/address')).trim()
       await two.shutdown()

@@ -28,7 +28,7 @@ const VXLAN = 8472
 /** A host port that forwards to the workload but isn't exposed in the spec. */
 const CLOSED = 8081
 
-describe.skipIf(skipOrFail())('the firewall of two rented machines', () => {
+describe.skipIf(skipOrFail())('the firewall of the two-vps example', () => {
   let site: Site
   let [one, two, three] = [] as unknown as [Host, Host, Host]
 
@@ -59,12 +59,12 @@ describe.skipIf(skipOrFail())('the firewall of two rented machines', () => {
   })
   afterAll(() => site.close())
 
-  test('before, a stranger reaches every port', async () => {
+  test('without a firewall, an outside machine reaches every port', async () => {
     expect(await table(one, { stranger: site.lab.stranger })).toEqual({ stranger: PORTS })
     expect(await vxlanFrom(one, [site.lab.stranger])).toEqual([site.lab.stranger.address])
   })
 
-  test('the forecast names who tries the new rules from outside, and guards before k3s starts', async () => {
+  test('the plan names the probers for the new rules and commits the firewall before k3s starts', async () => {
     const planned = ForecastSchema.parse(
       JSON.parse(await site.must(['plan', '-f', site.spec('two', SPEC), '-o', 'json'])),
     )
@@ -83,7 +83,7 @@ describe.skipIf(skipOrFail())('the firewall of two rented machines', () => {
     )
   })
 
-  test('an SSH session that the rules would not let in is refused in the plan, and is free to end', async () => {
+  test('the plan is rejected while an SSH session that the rules would block is open', async () => {
     const session = site.lab.stranger.spawn(
       [
         process.execPath,
@@ -105,7 +105,7 @@ describe.skipIf(skipOrFail())('the firewall of two rented machines', () => {
     })
   })
 
-  test('the cluster comes up behind it', async () => {
+  test('the cluster comes up with the firewall on', async () => {
     const shown = await site.must(['apply', '-f', site.spec('two', SPEC), '--yes', '--wait'], {
       timeoutMs: 280_000,
     })
@@ -118,7 +118,7 @@ describe.skipIf(skipOrFail())('the firewall of two rented machines', () => {
     expect(await site.must(['status', CLUSTER])).toMatch(/FIREWALL/)
   })
 
-  test('every place reaches exactly what the tables say', async () => {
+  test('every source reaches exactly the documented ports', async () => {
     const { admin, stranger } = site.lab
     expect(await table(one, { stranger, admin, worker: two })).toEqual({
       stranger: [],
@@ -134,7 +134,7 @@ describe.skipIf(skipOrFail())('the firewall of two rented machines', () => {
     expect(await vxlanFrom(two, [admin, stranger, one])).toEqual([one.address])
   })
 
-  test('a workload on ports 80 and 443 is reached by whom the table names, and its pod is no admin, on its own host neither', async () => {
+  test('a workload is reachable only on exposed ports 80 and 443, and pods get no admin access, even on their own host', async () => {
     const { admin, stranger, router } = site.lab
     const { isReal } = site.k3s
     const web = await openPod({ on: two, server: one, isReal, index: 1, hostPorts: [80, 443, CLOSED] })
@@ -180,11 +180,11 @@ describe.skipIf(skipOrFail())('the firewall of two rented machines', () => {
       expect(await dialTcp(from, one.address, 30_080)).toBe('filtered')
   }
 
-  test('the same spec again is quiet', async () => {
+  test('reapplying the same spec does nothing', async () => {
     expect((await site.drover(['apply', '-f', site.spec('two', SPEC)])).stdout).toContain('Nothing to do')
   })
 
-  test('an enrolled host that is no member reaches no more than a stranger; as a member it is let in by its address', async () => {
+  test('an enrolled host is blocked like any outsider until it joins the cluster', async () => {
     await site.join(three, '--label', 'role=worker')
     expect(await table(one, { three })).toEqual({ three: [] })
     await site.inventory('three')
@@ -193,7 +193,7 @@ describe.skipIf(skipOrFail())('the firewall of two rented machines', () => {
     expect(await reached(two, three.address, PORTS)).toEqual([80, 443, 10_250])
   })
 
-  test('what somebody flushes is back by itself', async () => {
+  test('the rules are restored automatically after a flush', async () => {
     await one.must('nft flush ruleset')
     await until('the rules', async () =>
       (await reached(site.lab.stranger, one.address, [22])).length === 0 ? true : null,
@@ -201,7 +201,7 @@ describe.skipIf(skipOrFail())('the firewall of two rented machines', () => {
     expect(await reached(site.lab.admin, one.address, [22])).toEqual([22])
   })
 
-  test('the deleted cluster leaves no trace of it', async () => {
+  test('deleting the cluster removes the firewall completely', async () => {
     await site.must(['delete', 'cluster', CLUSTER, '--confirm', CLUSTER, '--wait'], { timeoutMs: 280_000 })
     expect(await list(site, 'clusters', ClusterSchema)).toEqual([])
     for (const host of [one, two]) {

@@ -25,7 +25,7 @@ describe.skipIf(skipOrFail()).each([
     'IPv6 alone',
     { network: '{ pods: fd42::/48, services: fd43::/112 }', pods: 'fd42', link: 'flannel-v6.1' },
   ],
-] as const)('another flannel backend, on hosts of the kind %s', (kind, { network, pods, link }) => {
+] as const)('changing the flannel backend on %s hosts', (kind, { network, pods, link }) => {
   let site: Site
   beforeAll(async () => {
     site = await openSite({ name: 'flannel', kind, hosts: { one: 'server', two: 'worker' } })
@@ -56,7 +56,7 @@ describe.skipIf(skipOrFail()).each([
       return asked.code === 0 ? true : null
     })
 
-  test('is said before, restarts server and agent, and leaves nothing of the old one, there and back', async () => {
+  test('warns in the plan, restarts server and agent, and cleans up the old backend when switching in either direction', async () => {
     await apply('vxlan')
     const before = await starts()
     const planned = await site.must(['plan', '-f', site.spec('next', specWith('host-gw', network))])

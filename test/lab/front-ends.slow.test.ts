@@ -76,7 +76,7 @@ describe.skipIf(skipOrFail()).each(Object.entries(FRONT_ENDS))(
     })
     afterAll(() => site.close())
 
-    test('without a firewall in the spec, the plan finds the ports closed and names it', async () => {
+    test("without a firewall in the spec, the plan reports the closed ports and names the host's firewall", async () => {
       const { code, text } = await planSpec(site, spec(['worker'], null))
       expect([code, text]).toEqual([
         3,
@@ -86,7 +86,7 @@ describe.skipIf(skipOrFail()).each(Object.entries(FRONT_ENDS))(
       ])
     })
 
-    test("with one, exactly the spec's ports are open, and the admin's ban holds", async () => {
+    test("with a firewall in the spec, only its ports are open and the admin's own ban still applies", async () => {
       expect(await applySpec(site, spec(['worker']))).toContain(`${name} stays on`)
       await server.must(isOn)
       expect(await reached(site.lab.stranger, server.address, PORTS)).toEqual([80])
@@ -96,13 +96,13 @@ describe.skipIf(skipOrFail()).each(Object.entries(FRONT_ENDS))(
       await nodesReachEachOther()
     })
 
-    test('a host that joins later is let in', async () => {
+    test('a host that joins later is allowed through', async () => {
       await applySpec(site, spec(['worker', 'later']))
       expect(await reached(site.lab.host('later'), server.address, PORTS)).toEqual([80, 6443, 10_250])
       await nodesReachEachOther()
     })
 
-    test.runIf(IS_REAL)('host ports and Services answer again after a reload', async () => {
+    test.runIf(IS_REAL)("host ports and Services recover after the host's firewall is reloaded", async () => {
       await openPod({ on: worker, server, isReal: true, index: 1, hostPorts: [80] })
       await server.must('k3s kubectl expose pod web-worker --name web --port 8080 --cluster-ip 10.43.0.99')
       const answer = (): Promise<true> =>
@@ -124,7 +124,7 @@ describe.skipIf(skipOrFail()).each(Object.entries(FRONT_ENDS))(
       await nodesReachEachOther()
     })
 
-    test('all of it is back after a power cut', async () => {
+    test("Drover's rules and the host's firewall are both back after a power cut", async () => {
       await server.powerCut()
       await server.boot()
       await until('the API', async () => (await dialTcp(worker, server.address, 6443)) === 'open' || null)
@@ -132,7 +132,7 @@ describe.skipIf(skipOrFail()).each(Object.entries(FRONT_ENDS))(
       await server.must(isOn)
     })
 
-    test('it is turned off where the spec says so, and on again', async () => {
+    test("`existing: replace` turns the host's firewall off, and removing it turns it back on", async () => {
       await applySpec(site, spec(['worker', 'later'], { existing: 'replace' }))
       expect((await server.sh(isOn)).code).not.toBe(0)
       expect(await reached(site.lab.stranger, server.address, PORTS)).toEqual([80])
@@ -141,7 +141,7 @@ describe.skipIf(skipOrFail()).each(Object.entries(FRONT_ENDS))(
       await nodesReachEachOther()
     })
 
-    test('an admin who turns it on after the rules have changed cuts nobody off', async () => {
+    test("re-enabling the host's firewall after a rule change blocks no allowed traffic", async () => {
       await worker.must(off)
       await applySpec(site, spec(['worker', 'later'], { expose: [{ ports: [80, 81], to: 'anyone' }] }))
       await worker.must(on)
@@ -152,7 +152,7 @@ describe.skipIf(skipOrFail()).each(Object.entries(FRONT_ENDS))(
       expect(await reached(server, worker.address, [10_250])).toEqual([10_250])
     })
 
-    test('rules of a second firewall beside it are refused, with both named', async () => {
+    test('the plan is rejected when a second firewall is active, and names both', async () => {
       await worker.must(
         "nft 'table inet own { chain in { type filter hook input priority 5; policy drop; accept; }; }'",
       )
@@ -162,7 +162,7 @@ describe.skipIf(skipOrFail()).each(Object.entries(FRONT_ENDS))(
       await worker.must('nft delete table inet own; systemctl restart drover-agent')
     })
 
-    test('its files are byte for byte as before once the cluster is gone', async () => {
+    test("deleting the cluster restores the host firewall's files byte for byte", async () => {
       await site.must(['delete', 'cluster', 'beside', '--confirm', 'beside', '--wait'], {
         timeoutMs: 600_000,
       })

@@ -25,7 +25,7 @@ const look = setInterval(() => {
 }, 2)`
 
 // The stand-in's ledger records how often k3s was reinitialised. A real k3s has no ledger.
-describe.skipIf(skipOrFail())('a cluster on SQLite grows', () => {
+describe.skipIf(skipOrFail())('growing a SQLite cluster to three etcd servers', () => {
   let site: Site
   let one: Host
   let kubeconfig = ''
@@ -46,7 +46,7 @@ describe.skipIf(skipOrFail())('a cluster on SQLite grows', () => {
   })
   afterAll(() => site.close())
 
-  test('there is one server with a worker', async () => {
+  test('starts with one SQLite server and one worker', async () => {
     await site.must(['apply', '-f', site.spec('alone', alone), '--yes', '--wait'], LONG)
     kubeconfig = join(site.place, 'grown.yaml')
     writeFileSync(kubeconfig, await site.must(['kubeconfig', 'ha-three']), { mode: 0o600 })
@@ -56,7 +56,7 @@ describe.skipIf(skipOrFail())('a cluster on SQLite grows', () => {
     expect(await one.must(`ls ${SERVER}/db`)).toContain('state.db')
   })
 
-  test('the forecast says that it goes to etcd, with a snapshot before and one join after the other', async () => {
+  test('the plan takes a snapshot, migrates to etcd and joins the new servers one at a time', async () => {
     const planned = ForecastSchema.parse(
       JSON.parse(await site.must(['plan', '-f', site.spec('three', three), '-o', 'json'])),
     )
@@ -78,7 +78,7 @@ describe.skipIf(skipOrFail())('a cluster on SQLite grows', () => {
     expect(planned.findings.map(({ said }) => said.code)).toContain('finding.to-etcd')
   })
 
-  test('a move that fails goes back to SQLite, and k3s runs with all that it had', async () => {
+  test('a failed migration rolls back to SQLite with all data intact', async () => {
     await one.writeFile('/root/holder.cjs', HOLDER)
     await one.must('systemd-run --quiet --unit=holder /opt/drover/current/node /root/holder.cjs')
     const since = Date.now()
@@ -104,7 +104,7 @@ describe.skipIf(skipOrFail())('a cluster on SQLite grows', () => {
     expect(await kubectl('get', 'nodes')).toMatch(/^four +Ready/m)
   })
 
-  test('it goes on where it stood: the child that moves it dies, and three servers come of it', async () => {
+  test('the migration resumes after its step process is killed, and ends with three servers', async () => {
     const since = Date.now()
     const applied = site.drover(['apply', '-f', join(site.place, 'three.yaml'), '--yes', '--wait'], LONG)
     await moment({ host: one, kind: 'k3s.to-etcd', type: 'APPLYING', since })
@@ -127,7 +127,7 @@ describe.skipIf(skipOrFail())('a cluster on SQLite grows', () => {
     expect(nodes).toMatch(/^four +Ready/m)
   })
 
-  test('the copy from before is there, no half of a move, and nothing is left to do', async () => {
+  test('keeps the pre-migration copy, leaves no partial state and has nothing left to apply', async () => {
     expect(
       await one.must(
         `ls ${SERVER}/db; ls ${SERVER}/before-etcd-1; ls ${SERVER}/before-etcd-1/db; stat -c %a ${SERVER}/before-etcd-1`,

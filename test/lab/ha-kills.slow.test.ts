@@ -138,7 +138,7 @@ describe.skipIf(skipOrFail())(
     }
     const apply = (spec: string): readonly string[] => ['apply', '-f', spec, '--yes', '--wait']
 
-    test('six processes die: agents, steps, k3s and the coordinator', async () => {
+    test('a three-server cluster comes up despite six kills of agents, steps, k3s and the coordinator', async () => {
       const { seed, second, third } = await partsOf(site, three)
       const ended = await runAmid(site, apply(three), [
         { host: seed, kind: 'k3s.start', type: 'APPLYING', victim: 'step' },
@@ -152,7 +152,7 @@ describe.skipIf(skipOrFail())(
       expect(await endOf(site, 'ha-three', three)).toEqual(sameEnd(site, 1))
     })
 
-    test('six times a host loses its power, the first server too, while two are to vote', async () => {
+    test('a three-server cluster comes up despite six power cuts, including on the first server and while etcd has two voters', async () => {
       const { seed, second, third, worker } = await partsOf(site, three)
       const ended = await runAmid(site, apply(three), [
         { host: seed, kind: 'binary.install', type: 'APPLYING', victim: 'power' },
@@ -166,13 +166,13 @@ describe.skipIf(skipOrFail())(
       expect(await endOf(site, 'ha-three', three)).toEqual(sameEnd(site, 1))
     })
 
-    test.each(BRING_UPS)('six in a bring-up: %s', async (_when, fire) => {
+    test.each(BRING_UPS)('cluster creation survives six faults: %s', async (_when, fire) => {
       expect(await runAmid(site, apply(three), fire(await partsOf(site, three)))).toBe('done')
       expect(await endOf(site, 'ha-three', three)).toEqual(sameEnd(site, 1))
     })
 
     test.each(PROMOTIONS)(
-      'six while a cluster goes from SQLite to three servers: %s',
+      'growing from SQLite to three servers survives six faults: %s',
       async (_when, fire) => {
         await site.must(apply(alone), LONG)
         await forgetLedgers(site)
@@ -182,7 +182,7 @@ describe.skipIf(skipOrFail())(
       },
     )
 
-    test.each(RESTORES)('five in a restore: %s', async (_when, fire) => {
+    test.each(RESTORES)('a restore survives five faults: %s', async (_when, fire) => {
       await site.must(apply(three), LONG)
       await site.must(['snapshot', 'now', 'ha-three'], LONG)
       const parts = await partsOfRestore()

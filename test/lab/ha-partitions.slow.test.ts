@@ -32,7 +32,7 @@ const CASES: readonly [Place, From, Way][] = PLACES.flatMap((place) =>
   ),
 )
 
-describe.skipIf(skipOrFail())('a joiner that is cut off', () => {
+describe.skipIf(skipOrFail())('network partition of a joining server', () => {
   let site: Site
   const host = (name: string): Host => site.lab.host(name)
   const apply = async (servers: string): Promise<string> =>
@@ -70,7 +70,7 @@ describe.skipIf(skipOrFail())('a joiner that is cut off', () => {
   afterEach(() => apply('one, two'), 400_000)
 
   test.each(CASES)(
-    'at %s of its join, from %s (%s)',
+    'the join completes when partitioned at %s of the way from %s (direction: %s)',
     async (place, from, way) => {
       const since = Date.now()
       const applied = apply('one, two, three')

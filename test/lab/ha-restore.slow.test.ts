@@ -18,7 +18,7 @@ const SERVERS = ['one', 'three', 'two'] as const
 const LONG = { timeoutMs: 290_000 }
 const FOLDER = '/var/lib/drover/snapshots/dear'
 
-describe.skipIf(skipOrFail())('three servers go back to a snapshot', () => {
+describe.skipIf(skipOrFail())('restoring a three-server cluster from a snapshot', () => {
   let site: Site
   let kubeconfig = ''
   let seed = ''
@@ -73,7 +73,7 @@ describe.skipIf(skipOrFail())('three servers go back to a snapshot', () => {
   })
   afterAll(() => site.close())
 
-  test('what was deleted since is back, on the two that are there; the third is not waited for', async () => {
+  test('restores deleted objects on the two online servers without waiting for the offline one', async () => {
     await kubectl('create', 'configmap', 'dear', '--from-literal=a=b', '-n', 'default')
     await takeSnapshot()
     await kubectl('delete', 'configmap', 'dear', '-n', 'default')
@@ -119,7 +119,7 @@ describe.skipIf(skipOrFail())('three servers go back to a snapshot', () => {
     expect(await kubectl('get', 'configmaps', '-n', 'default', '-o', 'name')).not.toContain('configmap/later')
   })
 
-  test('the third comes back late with the data of the life before: they are set aside and it joins', async () => {
+  test('the offline server returns with pre-restore data, which is moved aside before it rejoins', async () => {
     const late = host(others()[1] ?? '')
     await late.boot()
     await until(
@@ -145,7 +145,7 @@ describe.skipIf(skipOrFail())('three servers go back to a snapshot', () => {
     expect((await kubectl('get', 'nodes')).match(/ Ready /g)).toHaveLength(3)
   })
 
-  test('each life began once, and there is nothing left to do', async () => {
+  test('etcd was initialised once and reset once, and reapplying the spec does nothing', async () => {
     expect((await site.drover(['apply', '-f', join(site.place, 'ha.yaml')])).stdout).toContain(
       'Nothing to do',
     )

@@ -16,7 +16,7 @@ const specOf = (servers: string, agents = ''): string =>
 const endOf = ({ at, records }: JournalOf): number =>
   at + Math.max(0, ...records.map((record) => (record.type === 'DONE' ? record.elapsedMs : 0)))
 
-describe.skipIf(skipOrFail())('a cluster that shrinks', () => {
+describe.skipIf(skipOrFail())('shrinking a cluster', () => {
   let site: Site
   let kubeconfig = ''
   const host = (name: string): Host => site.lab.host(name)
@@ -46,7 +46,7 @@ describe.skipIf(skipOrFail())('a cluster that shrinks', () => {
   }, 320_000)
   afterAll(() => site.close())
 
-  test('a server and the worker leave: drained, uninstalled, their Nodes and the member gone, and nothing comes back', async () => {
+  test('drains and uninstalls a removed server and worker, and deletes their Nodes and the etcd member', async () => {
     const file = site.spec('shrink', specOf('one, two'))
     const planned = ForecastSchema.parse(JSON.parse(await site.must(['plan', '-f', file, '-o', 'json'])))
     expect(
@@ -74,7 +74,7 @@ describe.skipIf(skipOrFail())('a cluster that shrinks', () => {
     expect([await isBare('three'), await isBare('four')]).toEqual([true, true])
   })
 
-  test('of two members one is taken out before its k3s goes, and the other goes on', async () => {
+  test('going from two servers to one removes the etcd member before k3s, so the cluster stays available', async () => {
     await apply(specOf('one'))
     await until('an answer of the API', async () =>
       site.kubectl(kubeconfig, 'create', 'configmap', 'after', '-n', 'default').catch(() => null),
@@ -86,7 +86,7 @@ describe.skipIf(skipOrFail())('a cluster that shrinks', () => {
     ])
   })
 
-  test('one that left comes back as a server, and the first one leaves: the other goes on with all that there is, also after a boot', async () => {
+  test('a removed server can rejoin and take over from the first server, keeping all data across a reboot', async () => {
     await apply(specOf('one, two'))
     expect(await votersOn(host('two'))).toEqual(['one', 'two'])
     await apply(specOf('two'))

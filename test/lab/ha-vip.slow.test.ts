@@ -11,7 +11,7 @@ import { until } from './until.ts'
 const ADDRESS = '10.0.0.225'
 const PORTS = [22, 80, 443, 2112, 2379, 2380, 2381, 6443, 10_250]
 
-describe.skipIf(skipOrFail())(`three servers behind one address (${KEEPER}), and two agents`, () => {
+describe.skipIf(skipOrFail())(`three servers behind a virtual IP (${KEEPER}), with two agents`, () => {
   let site: Site
   const host = (name: string): Host => site.lab.host(name)
   const answers = (url: string, status: number): Promise<true> =>
@@ -31,7 +31,7 @@ describe.skipIf(skipOrFail())(`three servers behind one address (${KEEPER}), and
   }, 1_200_000)
   afterAll(() => site.close())
 
-  test('agents have joined through the address and have their labels; servers have not', async () => {
+  test('agents join through the virtual IP and get their labels, while servers join directly', async () => {
     const joins = await Promise.all(site.lab.hosts().map((one) => one.must(`grep ^server: ${K3S.dropIn}`)))
     expect(joins.map((line) => line.includes(ADDRESS))).toEqual([false, false, false, true, true])
     expect(await host('polynode-1').must('k3s kubectl get nodes -l edge=true -o name')).toMatch(
@@ -39,7 +39,7 @@ describe.skipIf(skipOrFail())(`three servers behind one address (${KEEPER}), and
     )
   })
 
-  test('each place reaches what is meant for it and nothing else', async () => {
+  test('each source reaches only the ports that are allowed for it', async () => {
     const { admin, stranger } = site.lab
     const server = await holderOf(site, ADDRESS)
     const [peer, agent] = [host(server.name === 'polynode-1' ? 'polynode-2' : 'polynode-1'), host('rtx')]
@@ -68,26 +68,26 @@ describe.skipIf(skipOrFail())(`three servers behind one address (${KEEPER}), and
   })
 
   test.runIf(canRun('metallb') && canRun('traefik'))(
-    'Traefik answers anyone at the first address of the pool',
+    'Traefik is publicly reachable at the first address of the load balancer pool',
     async () => {
       await answers('http://10.0.0.230/', 404)
       expect(await statusAt(site.lab.stranger, 'https://10.0.0.230/')).toBe(404)
     },
   )
 
-  test('the address comes back when somebody takes it off its interface', async () => {
+  test('the virtual IP is restored after it is removed from its interface', async () => {
     await (await holderOf(site, ADDRESS)).must(`ip address flush to ${ADDRESS}/32`)
     expect(await answers(`https://${ADDRESS}:6443/ping`, 200)).toBe(true)
   })
 
-  test('all of k3s is killed on its server: another one has the address, and that one alone', async () => {
+  test('the virtual IP moves to exactly one other server when k3s is killed on its holder', async () => {
     const killed = await holderOf(site, ADDRESS)
     await killed.must(K3S.killall, { timeoutMs: 180_000 })
     await holderOf(site, ADDRESS, killed.name)
     expect(await answers(`https://${ADDRESS}:6443/ping`, 200)).toBe(true)
   })
 
-  test('the address goes with its cluster', async () => {
+  test('deleting the cluster removes the virtual IP', async () => {
     await site.must(['delete', 'cluster', 'homelab', '--confirm', 'homelab', '--wait'], {
       timeoutMs: 600_000,
     })

@@ -18,7 +18,7 @@ const IS_REAL = (process.env['K3S_BIN'] ?? '') !== ''
 const HAS_NEXT = (process.env['K3S_NEXT_BIN'] ?? '') !== ''
 const LONG = { timeoutMs: 580_000 }
 
-describe.skipIf(skipOrFail())('three servers', () => {
+describe.skipIf(skipOrFail())('a three-server HA cluster', () => {
   let site: Site
   let kubeconfig = ''
   let seed = ''
@@ -57,7 +57,7 @@ describe.skipIf(skipOrFail())('three servers', () => {
   })
   afterAll(() => site.close())
 
-  test('come up from one approval: the forecast says after each line how many failures are tolerated', async () => {
+  test('comes up after one approval, and the plan shows the fault tolerance after each step', async () => {
     const file = site.spec('ha', text)
     const planned = ForecastSchema.parse(JSON.parse(await site.must(['plan', '-f', file, '-o', 'json'])))
     const joins = planned.phases
@@ -85,7 +85,7 @@ describe.skipIf(skipOrFail())('three servers', () => {
     expect(nodes).toMatch(/^four +Ready/m)
   })
 
-  test('each of them sees three voters, and one initialised', async () => {
+  test('every server sees three voters, and only one initialised etcd', async () => {
     for (const name of SERVERS) expect(await votersOn(host(name))).toEqual(['one', 'three', 'two'])
     if (site.k3s.isReal) return
     expect(
@@ -93,11 +93,11 @@ describe.skipIf(skipOrFail())('three servers', () => {
     ).toHaveLength(1)
   })
 
-  test('the same spec again is quiet', async () => {
+  test('reapplying the same spec does nothing', async () => {
     expect((await site.drover(['apply', '-f', site.spec('ha', text)])).stdout).toContain('Nothing to do')
   })
 
-  test('the first server loses its power: the API goes on, a kubeconfig comes through another one, and it comes back as the member that it was', async () => {
+  test('when the first server loses power, the API and kubeconfig stay available and it rejoins as the same member', async () => {
     const [second = '', third = ''] = SERVERS.filter((name) => name !== seed)
     const named = await host(seed).must(
       'sed -n "s/^server: //p" /etc/rancher/k3s/config.yaml.d/50-drover.yaml',
@@ -134,7 +134,7 @@ describe.skipIf(skipOrFail())('three servers', () => {
     )
   })
 
-  test('a restore brings a deleted object back and drops a newer one, on three voters of one new etcd', async () => {
+  test('a restore brings back a deleted object and drops a newer one on all three servers', async () => {
     await until('status without one that is away', async () =>
       (await site.must(['status', 'ha-three'])).includes(' silent ') ? null : true,
     )
@@ -174,7 +174,7 @@ describe.skipIf(skipOrFail())('three servers', () => {
     },
   )
 
-  test('the cluster is deleted, servers and all', async () => {
+  test('deleting the cluster uninstalls k3s from every host', async () => {
     await site.must(['delete', 'cluster', 'ha-three', '--confirm', 'ha-three', '--wait'], LONG)
     for (const name of [...SERVERS, 'four'])
       expect(await host(name).sh('test -e /usr/local/bin/k3s')).toMatchObject({ code: 1 })

@@ -37,7 +37,7 @@ const POD = JSON.stringify({
 })
 
 // Needs a real k3s, because the stand-in has no containerd.
-describe.skipIf(skipOrFail() || IMAGES === '')('a host that reaches registries through a proxy alone', () => {
+describe.skipIf(skipOrFail() || IMAGES === '')('a host that can reach registries only through a proxy', () => {
   let site: Site
   let asked = ''
   beforeAll(async () => {
@@ -53,7 +53,7 @@ describe.skipIf(skipOrFail() || IMAGES === '')('a host that reaches registries t
   })
   afterAll(() => site.close())
 
-  test("runs a pod of an image from there, by the proxy of the host's Drover agent", async () => {
+  test("pulls a pod's image through the proxy configured for the Drover agent", async () => {
     const { stranger, admin } = site.lab
     const host = site.lab.host('one')
     await host.writeFile(

@@ -14,7 +14,7 @@ const root = fileURLToPath(new URL('../..', import.meta.url))
 const arch = ownArch()
 const DATA = '/var/lib/drover-coordinator'
 
-describe.skipIf(skipOrFail())('the archive of coordinator and CLI on a real host', () => {
+describe.skipIf(skipOrFail())('install-coordinator.sh on a systemd host', () => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-coordinator-'))
   let lab: Lab
   let host: Host
@@ -60,7 +60,7 @@ describe.skipIf(skipOrFail())('the archive of coordinator and CLI on a real host
     rmSync(folder, { recursive: true })
   })
 
-  test('an archive that is not whole, or for another machine, is refused before anything is changed', async () => {
+  test('rejects an incomplete or wrong-architecture archive before changing anything', async () => {
     await host.must(
       `cp -r drover-1.0.0-linux-${arch} drover-0.0.0-linux-${arch}; cd drover-0.0.0-linux-${arch}; rm drover.cjs; printf '#!/bin/sh\\nexit 1\\n' >node`,
     )
@@ -72,7 +72,7 @@ describe.skipIf(skipOrFail())('the archive of coordinator and CLI on a real host
     expect(await traces()).toBe(untouched)
   })
 
-  test('it installs, says the next command, and waits for it without failing', async () => {
+  test('installs, prints the init command and leaves the service inactive, not failed', async () => {
     const { code, stdout, stderr } = await install('1.0.0')
     expect([code, stderr]).toEqual([0, ''])
     expect(stdout).toContain(`sudo drover init --advertise https://${host.address}:8443`)
@@ -84,7 +84,7 @@ describe.skipIf(skipOrFail())('the archive of coordinator and CLI on a real host
     expect(await host.must('drover-coordinator --version; drover --version')).toBe('1.0.0\n1.0.0\n')
   })
 
-  test('once it has keys and settings it serves, as its own user, the installer with its own agents and pin', async () => {
+  test('after init, runs as the drover user and serves install.sh with its pin and agent archives', async () => {
     const answer = JSON.parse(
       await host.must(`drover-coordinator init --advertise https://${host.address}:8443`),
     ) as { pin: string }
@@ -105,14 +105,14 @@ describe.skipIf(skipOrFail())('the archive of coordinator and CLI on a real host
     ).toBe('drover\n')
   })
 
-  test('its sandbox is tight', async () => {
+  test("the unit's systemd-analyze security score is at most 1.7", async () => {
     const { stdout } = await host.sh(
       'systemd-analyze security drover-coordinator.service --no-pager | tail -n 1',
     )
     expect(Number(/: ([\d.]+) /.exec(stdout)?.[1])).toBeLessThanOrEqual(1.7)
   })
 
-  test('a second run changes nothing and lets it run', async () => {
+  test("a second run changes nothing and doesn't restart the service", async () => {
     const before = [
       await pid(),
       await host.must('readlink /opt/drover-coordinator/current; ls /opt/drover-coordinator/releases'),
@@ -124,7 +124,7 @@ describe.skipIf(skipOrFail())('the archive of coordinator and CLI on a real host
     ]).toEqual(before)
   })
 
-  test('an upgrade keeps the data, with a backup of the database before', async () => {
+  test('an upgrade backs up the database first and keeps the data', async () => {
     await unpack('1.1.0')
     const keys = await host.must(`cat ${DATA}/keys/* | sha256sum`)
     const { code, stdout } = await install('1.1.0')
@@ -141,7 +141,7 @@ describe.skipIf(skipOrFail())('the archive of coordinator and CLI on a real host
     expect(await host.must('ls /opt/drover-coordinator/releases | cut -d- -f1')).toBe('1.0.0\n1.1.0\n')
   })
 
-  test('a release that does not stay up is told, with the backup and the way back, which works', async () => {
+  test('reports a release that crashes, with the backup path and a working rollback command', async () => {
     await host.must(
       `cp -r drover-1.1.0-linux-${arch} drover-2.0.0-linux-${arch}; cd drover-2.0.0-linux-${arch}; echo 2.0.0 >VERSION; echo 'console.error("cannot go on"); process.exit(1)' >coordinator.mjs`,
     )
@@ -154,7 +154,7 @@ describe.skipIf(skipOrFail())('the archive of coordinator and CLI on a real host
     expect((await answers('/install.sh')).stdout).toContain("VERSION='1.1.0'")
   })
 
-  test('sudo finds the commands where its path leaves their folder out, and proxies are kept', async () => {
+  test("makes the commands available when sudo's PATH lacks /usr/local/bin, and keeps proxy settings", async () => {
     await host.must(
       `printf '#!/bin/sh\\nwhile [ "$1" = -n ] || [ "$1" = -- ]; do shift; done\\nPATH=/sbin:/bin:/usr/sbin:/usr/bin exec "$@"\\n' >/usr/bin/sudo; chmod +x /usr/bin/sudo`,
     )
@@ -171,7 +171,7 @@ describe.skipIf(skipOrFail())('the archive of coordinator and CLI on a real host
     expect((await install('1.1.0')).code).toBe(0)
   })
 
-  test('--uninstall keeps the data, a new installation goes on with it, and --purge leaves nothing', async () => {
+  test('--uninstall keeps the data for a later reinstall, and --purge removes everything', async () => {
     expect((await install('1.1.0', '--uninstall')).stdout).toContain(`Kept: ${DATA}`)
     expect(
       await host.must(

@@ -25,7 +25,7 @@ const brokenNode = Buffer.from(
   "#!/bin/sh\ncase $1 in --version) echo v24 ;; *) echo 'cannot go on' >&2; exit 7 ;; esac\n",
 )
 
-describe.skipIf(skipOrFail())('install.sh on real hosts', () => {
+describe.skipIf(skipOrFail())('install.sh on systemd hosts', () => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-install-'))
   let lab: Lab
   let site: DownloadSite
@@ -74,7 +74,7 @@ describe.skipIf(skipOrFail())('install.sh on real hosts', () => {
     rmSync(folder, { recursive: true })
   })
 
-  describe('with the Node that ships', () => {
+  describe('with the bundled Node.js', () => {
     beforeAll(async () => {
       const { node } = runtimeFor(ownArch(), {
         root,
@@ -83,7 +83,7 @@ describe.skipIf(skipOrFail())('install.sh on real hosts', () => {
       await site.offer({ version: '1.0.0', program, node: readFileSync(node), compressions: ['gz'] })
     })
 
-    test('the pasted line installs, enrols and says so', async () => {
+    test('the join command installs the agent, enrols the host and reports success', async () => {
       const { code, stdout, stderr } = await paste(host)
       expect([code, stderr]).toEqual([0, ''])
       expect(stdout).toContain('Installing Drover agent 1.0.0 on host')
@@ -102,7 +102,7 @@ describe.skipIf(skipOrFail())('install.sh on real hosts', () => {
       ).toBe('644\n755\n755\ncould\nenrolment.json\nenabled\n')
     })
 
-    test('the agent runs under its sandbox, lean, and cannot write outside its state', async () => {
+    test("the agent runs sandboxed with low-memory flags and can't write outside its state directory", async () => {
       expect(JSON.parse(await host.readFile('/var/lib/drover/could'))).toEqual({
         etc: false,
         usr: false,
@@ -120,7 +120,7 @@ describe.skipIf(skipOrFail())('install.sh on real hosts', () => {
       expect(Number(/: ([\d.]+) /.exec(stdout)?.[1])).toBeLessThanOrEqual(3.5)
     })
 
-    test('a second run, without a token, changes nothing and lets the agent run', async () => {
+    test("a second run without a token changes nothing and doesn't restart the agent", async () => {
       const before = [await traces(host), await pidOf(host)]
       const { code, stdout } = await script(host, `--url ${site.url} --key ${KEY}`)
       expect([code, stdout]).toEqual([0, expect.stringContaining('repairing whatever is missing or changed')])
@@ -128,7 +128,7 @@ describe.skipIf(skipOrFail())('install.sh on real hosts', () => {
       expect([await traces(host), await pidOf(host)]).toEqual(before)
     })
 
-    test('a run that was cut short leaves nothing that a second one stumbles over', async () => {
+    test('a second run cleans up after an interrupted one', async () => {
       await host.must(
         'mkdir -p /opt/drover/releases/.new.cut && : >/opt/drover/releases/.new.cut/archive; rm /etc/systemd/system/drover-agent.service; systemctl daemon-reload',
       )
@@ -139,8 +139,8 @@ describe.skipIf(skipOrFail())('install.sh on real hosts', () => {
     })
   })
 
-  describe('on a host that is enrolled', () => {
-    test('an upgrade needs no token and keeps the release before', async () => {
+  describe('on an enrolled host', () => {
+    test('an upgrade needs no token and keeps the previous release', async () => {
       await site.offer(stub('1.1.0'))
       const { code, stdout } = await script(host, `--url ${site.url} --key ${KEY}`)
       expect([code, stdout]).toEqual([0, expect.stringContaining('from 1.0.0 to 1.1.0')])
@@ -149,7 +149,7 @@ describe.skipIf(skipOrFail())('install.sh on real hosts', () => {
       )
     })
 
-    test('proxies of the environment are kept for the agent, for root alone, also when it is installed again', async () => {
+    test('saves proxy variables in a root-only file that survives a reinstall', async () => {
       const proxies = `HTTPS_PROXY=http://anna:secret@proxy.example:3128 NO_PROXY=${lab.admin.address}`
       const { stdout } = await host.sh(
         `curl -fsSk ${site.url}/install.sh -o /tmp/install.sh && env ${proxies} sh /tmp/install.sh --url ${site.url} --key ${KEY}`,
@@ -191,7 +191,7 @@ describe.skipIf(skipOrFail())('install.sh on real hosts', () => {
       expect((await script(host, `--url ${site.url} --key ${KEY}`)).code).toBe(0)
     })
 
-    test('a release that does not run is taken back, also where systemctl fails for it', async () => {
+    test('rolls back a release that crashes, even when systemctl restart fails', async () => {
       await site.offer(stub('1.2.0', { node: brokenNode }))
       await host.must(
         'mkdir /tmp/fails; printf \'#!/bin/sh\\n/usr/bin/systemctl "$@" && [ "$1" != restart ]\\n\' >/tmp/fails/systemctl; chmod +x /tmp/fails/systemctl',
@@ -208,7 +208,7 @@ describe.skipIf(skipOrFail())('install.sh on real hosts', () => {
       )
     })
 
-    test('a line of another coordinator is refused, and --re-enrol must be confirmed', async () => {
+    test("refuses another coordinator's join command, and requires confirmation for --re-enrol", async () => {
       await site.offer(stub('1.1.0'))
       const before = await traces(host)
       expect(await paste(host, { key: OTHER_KEY })).toMatchObject({
@@ -228,13 +228,13 @@ describe.skipIf(skipOrFail())('install.sh on real hosts', () => {
       expect(await traces(host)).toBe(before)
     })
 
-    test('settings that a power cut has emptied are written again, and the host stays who it is', async () => {
+    test("rewrites a config file emptied by a power cut and keeps the host's identity", async () => {
       await host.must(': >/etc/drover/agent.json')
       expect((await script(host, `--url ${site.url} --key ${KEY}`)).code).toBe(0)
       expect(JSON.parse(await host.readFile('/etc/drover/agent.json'))).toMatchObject({ key: KEY })
     })
 
-    test('--re-enrol sets the old identity aside and enrols anew', async () => {
+    test('--re-enrol moves the old keys aside and enrols again', async () => {
       await host.must('mkdir -p /var/lib/drover/keys && echo old >/var/lib/drover/keys/node.key')
       expect((await paste(host, { key: OTHER_KEY, arguments: '--re-enrol --yes' })).code).toBe(0)
       expect(
@@ -243,7 +243,7 @@ describe.skipIf(skipOrFail())('install.sh on real hosts', () => {
       expect(JSON.parse(await host.readFile('/etc/drover/agent.json'))).toMatchObject({ key: OTHER_KEY })
     })
 
-    test('--uninstall is refused while k3s is managed, and leaves nothing behind after', async () => {
+    test("--uninstall is refused while k3s is managed, and with --keep-k3s removes all but the user's files", async () => {
       await host.must(
         'echo {} >/var/lib/drover/claim.json; mkdir -p /var/lib/drover/import; echo mine >/var/lib/drover/import/k3s; echo {} >/etc/drover/policy.json',
       )
@@ -276,7 +276,7 @@ describe.skipIf(skipOrFail())('install.sh on real hosts', () => {
     })
   })
 
-  describe('before it changes anything', () => {
+  describe('preflight checks', () => {
     let untouched = ''
     beforeAll(async () => {
       await site.offer(stub('2.0.0'))
@@ -328,7 +328,7 @@ describe.skipIf(skipOrFail())('install.sh on real hosts', () => {
         { code: 1, said: 'could not be downloaded' },
         { line: (): string => `--url https://${lab.admin.address}:1 --key ${KEY}`, stdin: token('good') },
       ],
-    ])('refuses %s', async (_, { code, said }, { line, stdin }) => {
+    ])('exits without changes when given %s', async (_, { code, said }, { line, stdin }) => {
       expect(await script(bare, line(), stdin)).toMatchObject({
         code,
         stderr: expect.stringContaining(said) as string,
@@ -336,7 +336,7 @@ describe.skipIf(skipOrFail())('install.sh on real hosts', () => {
       expect(await traces(bare)).toBe(untouched)
     })
 
-    test('names everything that is wrong with the host at once', async () => {
+    test('reports all unmet host requirements together', async () => {
       await bare.must(
         'mount -t tmpfs -o size=20m none /opt; mount -o bind /etc/systemd/system /etc/systemd/system; mount -o remount,bind,ro /etc/systemd/system; mv /usr/bin/ip /usr/bin/ip.away; mv /bin/gzip /bin/gzip.away',
       )
@@ -355,7 +355,7 @@ describe.skipIf(skipOrFail())('install.sh on real hosts', () => {
       expect(await traces(bare)).toBe(untouched)
     })
 
-    test('refuses an archive that is not the one the script names', async () => {
+    test('refuses an archive with the wrong checksum', async () => {
       site.spoil()
       expect(await script(bare, LINE(), token('good'))).toMatchObject({
         code: 1,
@@ -365,7 +365,7 @@ describe.skipIf(skipOrFail())('install.sh on real hosts', () => {
       expect(await traces(bare)).toBe(untouched)
     })
 
-    test('does nothing when only half of it arrived, and nothing without root', async () => {
+    test('does nothing when the script is truncated or run without root', async () => {
       await bare.must(
         `curl -fsSk ${site.url}/install.sh -o /tmp/whole.sh; head -c -12 /tmp/whole.sh >/tmp/half.sh; chmod a+r /tmp/whole.sh`,
       )
@@ -381,13 +381,13 @@ describe.skipIf(skipOrFail())('install.sh on real hosts', () => {
     })
   })
 
-  test('a host without xz takes the gzip archive, one with xz the smaller one', async () => {
+  test('downloads the xz archive if the host has xz, and gzip otherwise', async () => {
     await site.offer(stub('2.0.0'))
     expect(await paste(bare)).toMatchObject({ code: 0, stdout: expect.stringContaining(' gz).') as string })
     expect(await paste(host)).toMatchObject({ code: 0, stdout: expect.stringContaining(' xz).') as string })
   })
 
-  test('tells what the coordinator answered', async () => {
+  test('reports when the coordinator holds the enrolment for approval or refuses it', async () => {
     const node = Buffer.from(
       `#!/bin/sh\ncase $1 in --version) exit ;; esac\nword=refused; grep -q pending /var/lib/drover/join-token && word=pending\necho "{\\"state\\": \\"$word\\", \\"message\\": \\"the token was used up\\", \\"name\\": \\"edge-01\\"}" >/run/drover/agent-state.json\nexec sleep 100000\n`,
     )

@@ -24,10 +24,10 @@ async function openSite(subject: Subject, lab: Lab): Promise<Site> {
   return { subject, server, agent, spare }
 }
 
-describe.skipIf(skipped)('what Drover relies on of k3s', () => {
+describe.skipIf(skipped)('k3s behaviour that Drover relies on', () => {
   afterAll(() => rm(folder, { recursive: true, force: true }))
 
-  describe.each(held)('held against the $kind', (subject) => {
+  describe.each(held)('checked against the $kind', (subject) => {
     let lab: Lab
     let site: Site
 

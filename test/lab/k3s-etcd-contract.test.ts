@@ -30,10 +30,10 @@ async function openSite(subject: Subject, lab: Lab): Promise<EtcdSite> {
   return { subject, first, second, third, agent }
 }
 
-describe.skipIf(skipped)('what Drover relies on of k3s on etcd', () => {
+describe.skipIf(skipped)('k3s behaviour with embedded etcd that Drover relies on', () => {
   afterAll(() => rm(folder, { recursive: true, force: true }))
 
-  describe.each(held)('held against the $kind', (subject) => {
+  describe.each(held)('checked against the $kind', (subject) => {
     let lab: Lab
     let site: EtcdSite
 

@@ -25,7 +25,7 @@ const STEPS_OF = { one: [...STEPS, 'schedule.set'], two: STEPS } as const
 
 // Only the stand-in has a ledger and configurable faults. With a real k3s, the run must still finish with
 // every step done once.
-describe.skipIf(skipOrFail())('whatever is killed in a bring-up, it ends the same', () => {
+describe.skipIf(skipOrFail())('cluster creation converges when processes are killed', () => {
   let site: Site
   let one: Host
   let two: Host
@@ -106,7 +106,7 @@ describe.skipIf(skipOrFail())('whatever is killed in a bring-up, it ends the sam
     expect((await site.drover(['apply', '-f', spec])).stdout).toContain('Nothing to do')
   }
 
-  test('the agent dies four times: at an arrival, in a change, in a start, at an end', async () => {
+  test('completes when the agent is killed on receiving an order, mid-change, during k3s startup and after a step', async () => {
     const applied = apply()
     await when(one, 'binary.install', 'RECEIVED')
     kill(one, 'run')
@@ -120,7 +120,7 @@ describe.skipIf(skipOrFail())('whatever is killed in a bring-up, it ends the sam
     expect(['no ledger', STARTED_ONCE]).toContainEqual(starts())
   })
 
-  test('the child of a step dies in each kind of step, twice in the start of the server', async () => {
+  test('completes when the step process is killed in each kind of step, and twice while the server starts', async () => {
     const applied = apply()
     await when(one, 'binary.install', 'RECEIVED')
     await until('the first child', () => (killAgent(site.lab.name, one, 'run-step') > 0 ? true : null), {
@@ -144,7 +144,7 @@ describe.skipIf(skipOrFail())('whatever is killed in a bring-up, it ends the sam
     ).toMatchObject({ type: 'DONE', recovered: true })
   })
 
-  test('the coordinator dies after the approval and at an end that it has not acknowledged', async () => {
+  test('completes when the coordinator is killed after approval and before acknowledging a result', async () => {
     const applied = apply()
     await when(one, 'binary.install', 'RECEIVED')
     await again()
@@ -154,7 +154,7 @@ describe.skipIf(skipOrFail())('whatever is killed in a bring-up, it ends the sam
     expect(['no ledger', STARTED_ONCE]).toContainEqual(starts())
   })
 
-  test('the coordinator is away in the middle of the run: the step ends, k3s goes on, and so does the run when it is back', async () => {
+  test('steps and k3s keep running while the coordinator is down, and the run resumes when it returns', async () => {
     const applied = apply()
     await starting(one)
     await site.killCoordinator()
@@ -170,7 +170,7 @@ describe.skipIf(skipOrFail())('whatever is killed in a bring-up, it ends the sam
     expect(['no ledger', STARTED_ONCE]).toContainEqual(starts())
   })
 
-  test('the power of the server fails in the middle of its first start: it is cured and initialises once', async () => {
+  test("recovers from a power cut during the server's first start and initialises only once", async () => {
     await settings({ apiMs: 500, firstStart: 'etcd', dieAt: 'before-bootstrap-save' })
     const applied = apply()
     const isCut = (): boolean =>

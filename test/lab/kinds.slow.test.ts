@@ -30,14 +30,14 @@ firewall:
       to: admins
 `
 
-describe.skipIf(skipOrFail()).each(NAMES)('hosts of the kind %s', (kind) => {
+describe.skipIf(skipOrFail()).each(NAMES)('hosts of type %s', (kind) => {
   let site: Site
   beforeAll(async () => {
     site = await openSite({ name: 'kinds', kind, hosts: { one: 'server', two: 'worker' } })
   })
   afterAll(() => site.close())
 
-  test('become a cluster on etcd with closed ports, which can be copied', async () => {
+  test('form an etcd cluster with a working firewall and snapshots', async () => {
     const { lab } = site
     const file = site.spec('kind', specFor(lab.admin.address))
     await site.must(['apply', '-f', file, '--yes', '--wait'], { timeoutMs: 290_000 })

@@ -59,7 +59,7 @@ describe.skipIf(skipOrFail())('a lab of two hosts', () => {
     await lab.close()
   })
 
-  it('boots hosts with a systemd, a name and an identity of their own, and nothing else on them', async () => {
+  it('boots minimal hosts, each with its own systemd, hostname and identity', async () => {
     const said = await one.must('systemctl is-system-running --wait; hostname; cat /etc/machine-id')
     expect(said.trim().split('\n')).toEqual(['running', 'one', 'a'.repeat(32)])
     expect(two.machineId).toMatch(/^[0-9a-f]{32}$/)
@@ -70,7 +70,7 @@ describe.skipIf(skipOrFail())('a lab of two hosts', () => {
     )
   })
 
-  it.each(['k3s', 'k3s-agent'])('lets %s be restarted as often and as fast as a test likes', async (unit) => {
+  it.each(['k3s', 'k3s-agent'])("allows %s to be restarted repeatedly without hitting systemd's start limit", async (unit) => {
     const file = `/run/systemd/system/${unit}.service`
     await two.writeFile(file, '[Service]\nExecStart=/bin/sleep 600\n')
     const restarts = `for _ in $(seq 10); do systemctl restart ${unit}; done`
@@ -78,7 +78,7 @@ describe.skipIf(skipOrFail())('a lab of two hosts', () => {
     await two.must(`systemctl stop ${unit}; rm ${file}`)
   })
 
-  it('gives what a command says and how it ends, and its input to it', async () => {
+  it('passes stdin to a command and returns its output and exit code', async () => {
     expect(await one.sh('cat; echo bad >&2; exit 7', { stdin: 'good' })).toEqual({
       code: 7,
       stdout: 'good',
@@ -91,7 +91,7 @@ describe.skipIf(skipOrFail())('a lab of two hosts', () => {
     await expect(one.must('echo why >&2; false')).rejects.toThrow('why')
   })
 
-  it('connects the hosts on each of their bridges, and shows them only their own NICs', async () => {
+  it('connects the hosts on each bridge and exposes only their own NICs to them', async () => {
     expect(await reaches(one, '10.0.0.12')).toBe(true)
     expect(await reaches(one, '10.1.0.12')).toBe(true)
     expect(await one.must('ls /sys/class/net; ip -o route show default')).toMatch(
@@ -99,7 +99,7 @@ describe.skipIf(skipOrFail())('a lab of two hosts', () => {
     )
   })
 
-  it('lets admin and stranger reach a port of a host, each with its own address', async () => {
+  it('lets the admin and outside machines reach a host, each from its own address', async () => {
     await one.must('until ss -Hltn sport = :22 | grep -q .; do sleep 0.1; done')
     expect(await firstLine(lab.admin, one.address, 22)).toMatch(/^SSH-2.0/)
     expect(await firstLine(lab.stranger, one.address, 22)).toMatch(/^SSH-2.0/)
@@ -116,7 +116,7 @@ describe.skipIf(skipOrFail())('a lab of two hosts', () => {
     expect(seen).toContain(lab.stranger.address)
   })
 
-  it('has a tunnel for what runs on the machine itself', async () => {
+  it('tunnels connections from the test process to a host', async () => {
     const served =
       "require('http').createServer((q,r)=>r.end('hello '+q.socket.remoteAddress)).listen(8080,()=>console.log(1))"
     const server = one.spawn(['/usr/lib/drover-lab/node', '-e', served], {
@@ -132,7 +132,7 @@ describe.skipIf(skipOrFail())('a lab of two hosts', () => {
     await tunnel.close()
   })
 
-  it('partitions by pulling a cable, also across a boot, and the address stays', async () => {
+  it('keeps a link down across a reboot without removing its address', async () => {
     await two.linkDown('br0')
     expect(await reaches(one, two.address)).toBe(false)
     expect(await reaches(one, '10.1.0.12')).toBe(true)
@@ -146,7 +146,7 @@ describe.skipIf(skipOrFail())('a lab of two hosts', () => {
     expect(await reaches(one, two.address)).toBe(true)
   })
 
-  it('cuts the power at once, and a boot finds the files and forgets the rest', async () => {
+  it('a power cut kills everything immediately, and the next boot keeps files but no runtime state', async () => {
     await one.writeFile('/srv/deep/kept', 'kept', 0o600)
     await one.writeFile('/var/lib/rancher/kept', 'kept too')
     const [id, mac] = (
@@ -174,7 +174,7 @@ describe.skipIf(skipOrFail())('a lab of two hosts', () => {
     expect(await one.journal('ssh')).toMatch(/Server listening/)
   })
 
-  it('lets a host reboot and shut down by itself', async () => {
+  it('reboots and shuts down a host cleanly', async () => {
     const id = await one.must('cat /proc/sys/kernel/random/boot_id')
     await one.reboot()
     expect(await one.must('cat /proc/sys/kernel/random/boot_id')).not.toBe(id)
@@ -185,7 +185,7 @@ describe.skipIf(skipOrFail())('a lab of two hosts', () => {
     expect(await reaches(two, one.address)).toBe(true)
   })
 
-  it('copies a host with its identity', async () => {
+  it('clones a host with its files and identity', async () => {
     const clone = await lab.addHost({ name: 'clone', copyOf: 'one' })
     expect(clone.machineId).toBe(one.machineId)
     expect(await clone.must('hostname; cat /etc/machine-id /srv/deep/kept')).toBe(
@@ -195,7 +195,7 @@ describe.skipIf(skipOrFail())('a lab of two hosts', () => {
     await expect(lab.addHost({ name: 'clone' })).rejects.toThrow('has a host')
   })
 
-  it('runs beside a lab of another name with the same addresses, and refuses a second of its own name', async () => {
+  it('runs alongside another lab with the same addresses, and refuses a duplicate lab name', async () => {
     await expect(openLab({ name })).rejects.toThrow('in use')
     const beside = await openLab({ name: `${name}-b`, hosts: [{ name: 'one' }] })
     expect(beside.host('one').address).toBe(one.address)
@@ -205,7 +205,7 @@ describe.skipIf(skipOrFail())('a lab of two hosts', () => {
     expect(await reaches(two, one.address)).toBe(true)
   })
 
-  it('closes without leaving anything, and never touched the machine', async () => {
+  it("close leaves nothing behind, and the machine's own network is never changed", async () => {
     expect(await machine()).toEqual(before)
     lab.spawnAdmin(['sleep', '600'])
     expect(await lab.close()).toEqual(nothing)

@@ -23,7 +23,7 @@ options: { disable: [traefik, servicelb, metrics-server, coredns, local-storage]
 `
 const WITHOUT_AGENTS = specOf('').replace('agents: {  }\n', '')
 
-describe.skipIf(skipOrFail())('the Node of an agent: labels, taints and drain', () => {
+describe.skipIf(skipOrFail())('labels, taints and draining of an agent Node', () => {
   let site: Site
   let kubeconfig = ''
   const kubectl = (...args: readonly string[]): Promise<string> => site.kubectl(kubeconfig, ...args)
@@ -54,7 +54,7 @@ describe.skipIf(skipOrFail())('the Node of an agent: labels, taints and drain', 
   })
   afterAll(() => site.close())
 
-  test('a label is added, one changed, one taken off, and a taint too; what people set stays; no k3s restarts', async () => {
+  test('updates labels and taints without restarting k3s, and keeps labels that the user set', async () => {
     expect(await shown()).toEqual({ labels: { tier: 'web', disk: 'ssd' }, taints: ['own:PreferNoSchedule'] })
     await kubectl('label', 'node', 'two', 'mine=1')
     const before = await runs()
@@ -74,7 +74,7 @@ describe.skipIf(skipOrFail())('the Node of an agent: labels, taints and drain', 
     )
   })
 
-  test('they stay so when k3s restarts, and are back after the host has left and joined again', async () => {
+  test('labels survive a k3s restart and are reapplied when the host rejoins', async () => {
     await site.lab.host('two').must('systemctl restart k3s-agent')
     expect((await shown()).labels).toEqual({ mine: '1', tier: 'db', site: 'cellar' })
     await site.must(['apply', '-f', site.spec('labels', WITHOUT_AGENTS), '--yes', '--wait'], LONG)
@@ -85,7 +85,7 @@ describe.skipIf(skipOrFail())('the Node of an agent: labels, taints and drain', 
     expect((await shown()).labels).toEqual({ tier: 'db' })
   })
 
-  test('a host that is to leave stays while a disruption budget holds a pod, and the budget is named; a forced drain deletes the pod', async () => {
+  test("a PodDisruptionBudget blocks a host's removal and is named in status, and --force-drain deletes the pod", async () => {
     const owner = await until('the CA of the namespace', async () =>
       kubectl(
         'get',

@@ -80,7 +80,7 @@ const SERVER_TOKEN: readonly Dies[] = [
   ['three', 'k3s.start', 'DONE', 'coordinator'],
 ]
 
-describe.skipIf(skipOrFail())('forty deaths in the later life of a cluster', () => {
+describe.skipIf(skipOrFail())('forty faults during upgrades and rotations', () => {
   let site: Site
   let now = ''
   let next = ''
@@ -106,7 +106,7 @@ describe.skipIf(skipOrFail())('forty deaths in the later life of a cluster', () 
       dying.map(([host, kind, type, victim]) => ({ host: site.lab.host(host), kind, type, victim })),
     )
 
-  test('on the way to a later k3s, and on the way back', async () => {
+  test('an upgrade and a downgrade complete despite kills and power cuts', async () => {
     expect(await amid(['apply', '-f', next], UPGRADE)).toBe('done')
     expect(await endOf(site, CLUSTER, next)).toEqual(SAME)
     expect(await amid(['apply', '-f', now], BACK)).toBe('done')
@@ -118,7 +118,7 @@ describe.skipIf(skipOrFail())('forty deaths in the later life of a cluster', () 
     ['ca', AUTHORITY],
     ['server-token', SERVER_TOKEN],
   ])(
-    'while Drover rotates: %s',
+    'rotating %s completes despite kills and power cuts',
     async (what, dying) => {
       expect(await amid(['rotate', what, CLUSTER], dying)).toBe('done')
       expect(await endOf(site, CLUSTER, now)).toEqual(SAME)

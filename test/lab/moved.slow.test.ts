@@ -58,11 +58,11 @@ const allIsWell = async (site: Site, server: Host, addresses: readonly string[])
   expect(await site.must(['status', 'moving'])).not.toContain('no longer has')
 }
 
-describe.skipIf(skipOrFail())('hosts that get other addresses', () => {
+describe.skipIf(skipOrFail())('hosts whose IP address changes', () => {
   let site: Site
   afterAll(() => site.close())
 
-  test('the only server, at a boot, and its agent, while it runs', async () => {
+  test('recovers when the only server changes address at boot and its agent changes address while running', async () => {
     site = await openSite({
       name: 'moved',
       hosts: { one: 'server', two: 'server', three: 'server', worker: 'worker' },
@@ -80,7 +80,7 @@ describe.skipIf(skipOrFail())('hosts that get other addresses', () => {
   test.each([
     ['one', { to: '10.0.0.61', boots: false }, ['10.0.0.12', '10.0.0.13', '10.0.0.54', '10.0.0.61']],
     ['three', { to: '10.0.0.63', boots: true }, ['10.0.0.12', '10.0.0.54', '10.0.0.61', '10.0.0.63']],
-  ])('%s of three servers leaves etcd and joins again: %j', async (name, how, addresses) => {
+  ])('server %s of three leaves and rejoins etcd after its address changes: %j', async (name, how, addresses) => {
     const spec = specOf(site, ['one', 'two', 'three'])
     await applySpec(site, spec)
     await move(site, site.lab.host(name), how)

@@ -8,7 +8,7 @@ import { until } from './until.ts'
 
 const IS_REAL = process.env['K3S_BIN'] !== undefined
 
-describe.skipIf(skipOrFail())('probes between hosts', () => {
+describe.skipIf(skipOrFail())('network checks between hosts', () => {
   let site: Site
   const spec = () => ({
     cluster: 'paths',
@@ -36,7 +36,7 @@ describe.skipIf(skipOrFail())('probes between hosts', () => {
   )
   afterAll(() => site.close())
 
-  test('a plan tells a closed port from a silent one, and refuses where nobody could join', async () => {
+  test('the plan distinguishes refused from dropped ports, and fails if no node could join', async () => {
     await harm('one', 'input', 'tcp dport 6443 reject with tcp reset')
     await harm('two', 'input', 'udp dport 8472 drop')
     await harm('three', 'input', 'udp dport 8472 reject')
@@ -47,7 +47,7 @@ describe.skipIf(skipOrFail())('probes between hosts', () => {
     expect(code).toBe(3)
   })
 
-  test('a plan names a path that is narrower than its interfaces, and one that loses packets', async () => {
+  test('the plan reports a path MTU below the interface MTU, and packet loss', async () => {
     await harm('two', 'prerouting', 'udp dport 8472 meta length gt 1400 drop')
     await harm('three', 'input', 'udp dport 8472 meta length lt 200 numgen inc mod 5 0 drop')
     const { text } = await planSpec(site, spec())
@@ -55,7 +55,7 @@ describe.skipIf(skipOrFail())('probes between hosts', () => {
     expect(text).toMatch(/% of the packets from .* to three were lost/)
   })
 
-  test('k3s finds its ports free after them, and all paths are fine', async () => {
+  test('the probes release their ports for k3s, and all paths pass on a healthy network', async () => {
     expect(await applySpec(site, spec())).not.toMatch(/ failed: |is silent|is closed/)
     expect(await check()).toEqual({
       code: 0,
@@ -63,7 +63,7 @@ describe.skipIf(skipOrFail())('probes between hosts', () => {
     })
   })
 
-  test.runIf(IS_REAL)('the pod network carries full-size packets up to a pod', async () => {
+  test.runIf(IS_REAL)('full-size packets reach a pod over the pod network', async () => {
     await openPod({
       on: site.lab.host('two'),
       server: site.lab.host('one'),
@@ -86,12 +86,12 @@ describe.skipIf(skipOrFail())('probes between hosts', () => {
       "packets above 1350 bytes don't get through the pod network",
     ],
     ['forward', 'drop', "two doesn't pass it on to its pods"],
-  ])('in %s, %s is found in the pod network', async (hook, rule, words) => {
+  ])('the pod network check detects a fault in the %s hook: %s', async (hook, rule, words) => {
     await harm('two', hook, rule)
     expect(await check()).toEqual({ code: 3, text: expect.stringContaining(words) as string })
   })
 
-  test('the status names what the last check found, until Drover finds it mended', async () => {
+  test("status shows the last check's findings until a later check finds them fixed", async () => {
     await harm('two', 'input', 'tcp dport 10250 drop')
     expect((await check()).text).toMatch(/^one .* 10250\/tcp SILENT/m)
     const status = async (): Promise<string> =>

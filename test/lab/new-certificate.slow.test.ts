@@ -11,7 +11,7 @@ servers: { names: [one] }
 options: { disable: [coredns, local-storage, metrics-server, servicelb, traefik] }
 `
 
-describe.skipIf(skipOrFail())('a coordinator whose certificate gets a new key', () => {
+describe.skipIf(skipOrFail())("rotating the coordinator's TLS key", () => {
   let site: Site
   beforeAll(async () => {
     site = await openSite({ name: 'new-certificate', hosts: { one: 'server', two: 'spare', three: null } })
@@ -23,7 +23,7 @@ describe.skipIf(skipOrFail())('a coordinator whose certificate gets a new key', 
     (await showHost(site, name)).online ? true : null
   const pinIn = (file: string): string => /sha256\/\/[^"]+/.exec(readFileSync(file, 'utf8'))?.[0] ?? ''
 
-  test('is found again by its hosts, also by one that was off, and by the drover command', async () => {
+  test('the CLI and all hosts reconnect, including a host that was off during the rotation', async () => {
     const { lab } = site
     const profile = join(site.place, 'profile.json')
     const before = pinIn(profile)

@@ -12,7 +12,7 @@ import { until } from './until.ts'
 const example = fileURLToPath(new URL('../../deploy/examples/no-route.yaml', import.meta.url))
 const OURS = `default via ${ROUTE.gateway} dev ${ROUTE.link} proto static metric ${String(ROUTE.metric)}`
 
-describe.skipIf(skipOrFail())('a cluster in a network without a way out', () => {
+describe.skipIf(skipOrFail())('a cluster on a network with no default route', () => {
   let site: Site
   let hosts: readonly Host[] = []
   let before: readonly Picture[] = []
@@ -28,7 +28,7 @@ describe.skipIf(skipOrFail())('a cluster in a network without a way out', () => 
   })
   afterAll(() => site.close())
 
-  test('the forecast says for each host that a default route is made, and why', async () => {
+  test('the plan adds a placeholder default route on each host and explains why', async () => {
     const file = site.spec('home', readFileSync(example, 'utf8').replace('v1.36.2+k3s1', 'VERSION'))
     const planned = ForecastSchema.parse(JSON.parse(await site.must(['plan', '-f', file, '-o', 'json'])))
     const lines = planned.phases.flatMap((phase) => phase.lines).filter(({ kind }) => kind === 'route.keep')
@@ -46,7 +46,7 @@ describe.skipIf(skipOrFail())('a cluster in a network without a way out', () => 
     expect(said).toMatch(/run run-[a-z2-7]{16} done\n$/)
   })
 
-  test('the nodes are Ready with their own addresses, and reach service addresses from them', async () => {
+  test('nodes are Ready with their own addresses and use them to reach Service IPs', async () => {
     const kubeconfig = join(site.place, 'home.yaml')
     writeFileSync(kubeconfig, await site.must(['kubeconfig', 'home']), { mode: 0o600 })
     const nodes = await site.kubectl(kubeconfig, 'get', 'nodes', '-o', 'wide')
@@ -63,7 +63,7 @@ describe.skipIf(skipOrFail())('a cluster in a network without a way out', () => 
     }
   })
 
-  test('the made link is neither a NIC nor a default route of the host', async () => {
+  test('the inventory omits the placeholder link and its default route', async () => {
     const { inventory } = await until('an inventory from after the run', async () => {
       const shown = await site.inventory('two')
       return shown.inventory.network?.routes.some(({ metric }) => metric === ROUTE.metric) === true
@@ -74,7 +74,7 @@ describe.skipIf(skipOrFail())('a cluster in a network without a way out', () => 
     expect(inventory.network?.nics.map(({ name }) => name)).toEqual(['eth0'])
   })
 
-  test('a real default route that appears makes it go, with nothing to plan', async () => {
+  test('the placeholder route is removed automatically when a real default route appears', async () => {
     const two = site.lab.host('two')
     await two.must(`ip route add default via ${site.lab.gateway} metric 1024`)
     await until('the made link to go', async () =>
@@ -94,7 +94,7 @@ describe.skipIf(skipOrFail())('a cluster in a network without a way out', () => 
     await until('the made route', async () => ((await defaults(two)) === OURS ? true : null))
   })
 
-  test('what systemd-networkd takes off its link when it configures that anew is put back', async () => {
+  test('restores the Service route after systemd-networkd reconfigures the interface', async () => {
     const one = site.lab.host('one')
     await one.must('systemctl stop drover-agent; networkctl reconfigure eth0')
     await until('it to have taken the route', async () =>
@@ -109,7 +109,7 @@ describe.skipIf(skipOrFail())('a cluster in a network without a way out', () => 
     )
   })
 
-  test('the deleted cluster leaves the hosts as they were', async () => {
+  test("deleting the cluster restores the hosts' previous state", async () => {
     await site.must(['delete', 'cluster', 'home', '--confirm', 'home', '--wait'], { timeoutMs: 280_000 })
     for (const [index, host] of hosts.entries()) {
       expect(difference(before[index] ?? [], await picture(host))).toEqual([])

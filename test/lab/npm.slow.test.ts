@@ -14,7 +14,7 @@ import { until } from './until.ts'
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const MINUTE = 60_000
 
-describe.skipIf(skipOrFail())('Drover installed by npm', () => {
+describe.skipIf(skipOrFail())('installing Drover with npm', () => {
   const work = mkdtempSync(join(tmpdir(), 'drover-by-npm-'))
   const fromGit = join(work, 'from-git')
   let lab: Lab
@@ -60,7 +60,7 @@ describe.skipIf(skipOrFail())('Drover installed by npm', () => {
     rmSync(work, { recursive: true, force: true })
   })
 
-  test('from a git URL, with an empty home: its coordinator serves the agent to a host', async () => {
+  test('installs from a git URL with an empty home directory, and the coordinator can enrol a host', async () => {
     // Include uncommitted changes from this checkout.
     const changed = await runOrThrow(['git', '-C', root, 'stash', 'create'])
     const repository = join(work, 'drover.git')
@@ -85,7 +85,7 @@ describe.skipIf(skipOrFail())('Drover installed by npm', () => {
     )
   })
 
-  test('from the archive of `npm pack`: the same files, and a service on a host that enrols itself', async () => {
+  test('installs the same files from an `npm pack` archive, and runs as a service that enrols its own host', async () => {
     const host = lab.host('one')
     const prefix = join(host.root, 'usr/local')
     const archive = (await npm('home-pack', 'pack', '--silent', root)).trim().split('\n').at(-1) ?? ''

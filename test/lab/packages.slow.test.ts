@@ -48,7 +48,7 @@ const giveSource = async (host: Host, folder: string): Promise<void> => {
   await host.writeFile('/etc/apt/sources.list', 'deb [trusted=yes] file:/srv/debs ./\n')
 }
 
-describe.skipIf(skipOrFail())('the packages that Longhorn needs', () => {
+describe.skipIf(skipOrFail())('installing the packages that Longhorn needs', () => {
   let site: Site
   let one: Host
   const has = async (path: string): Promise<boolean> => (await one.exec(['test', '-e', path])).code === 0
@@ -60,7 +60,7 @@ describe.skipIf(skipOrFail())('the packages that Longhorn needs', () => {
   })
   afterAll(() => site.close())
 
-  test('are named where the host has no source for them, and Longhorn waits', async () => {
+  test("reports the packages that can't be installed and holds back Longhorn", async () => {
     const { stdout, stderr } = await site.drover(
       ['apply', '-f', site.spec('home', SPEC), '--yes', '--wait'],
       { timeoutMs: 300_000 },
@@ -71,7 +71,7 @@ describe.skipIf(skipOrFail())('the packages that Longhorn needs', () => {
     expect(await has(manifestPath('longhorn'))).toBe(false)
   })
 
-  test('are installed whole, although the power goes while dpkg is at it', async () => {
+  test('completes the installation after a power cut interrupts dpkg', async () => {
     await giveSource(one, join(site.place, 'debs'))
     const [stopped] = await list(site, 'runs', RunSchema)
     await site.must(['retry', stopped?.id ?? ''])

@@ -26,7 +26,7 @@ const FOR_ADMINS = [22, 80, 443, 6379, 6443, 8125, 9095]
 
 const from = (place: Place, address: string): Promise<readonly number[]> => reached(place, address, PORTS)
 
-describe.skipIf(skipOrFail())('hosts with an inside and an outside network', () => {
+describe.skipIf(skipOrFail())('hosts with separate internal and external networks', () => {
   let site: Site
   let [server, worker] = [] as unknown as [Host, Host]
   const inside = (host: Host): string => host.address.replace('10.0.0.', '10.10.0.')
@@ -43,12 +43,12 @@ describe.skipIf(skipOrFail())('hosts with an inside and an outside network', () 
   })
   afterAll(() => site.close())
 
-  test('nodes reach each other inside', async () => {
+  test("nodes reach each other's cluster ports on the internal network", async () => {
     expect(await from(worker, inside(server))).toEqual(FOR_NODES)
     expect(await from(server, inside(worker))).toEqual(FOR_NODES)
   })
 
-  test('outside, what nodes may use is closed, to a node and to whoever takes the address of one', async () => {
+  test('cluster ports are closed on the external network, even to a node or a spoofed node address', async () => {
     expect(await from(site.lab.stranger, server.address)).toEqual(FOR_ANYONE)
     expect(await from(site.lab.admin, server.address)).toEqual(FOR_ADMINS)
     expect(await from(worker, server.address)).toEqual(FOR_ANYONE)
@@ -57,7 +57,7 @@ describe.skipIf(skipOrFail())('hosts with an inside and an outside network', () 
     await worker.must(`ip route del ${server.address}/32`)
   })
 
-  test('datagrams of the pod network come through inside alone, those of Telegraf outside too', async () => {
+  test("VXLAN datagrams are accepted only internally, and Telegraf's also externally", async () => {
     const places = [worker, site.lab.admin, site.lab.stranger]
     const within = { ...server, address: inside(server) }
     expect(await heardBy(within, 8472, [worker])).toEqual([inside(worker)])
@@ -66,7 +66,7 @@ describe.skipIf(skipOrFail())('hosts with an inside and an outside network', () 
     expect(await site.must(['check', 'network', 'segregated'])).toContain('2 of 2 paths')
   })
 
-  test('its topology has each host in both networks', async () => {
+  test('the topology shows each host on both networks', async () => {
     const { hosts } = TopologySchema.parse(
       JSON.parse(await site.must(['get', 'topology', 'segregated', '-o', 'json'])),
     )
@@ -85,7 +85,7 @@ describe.skipIf(skipOrFail())('hosts with an inside and an outside network', () 
     )
   })
 
-  test('what is listed is what packets find', async () => {
+  test('drover get ports matches the ports that are really reachable', async () => {
     const listed = async (address: string): Promise<readonly number[]> => {
       const shown = await site.must(['get', 'ports', 'segregated', '--from', address, '-o', 'json'])
       const { openings } = PortsShownSchema.parse(JSON.parse(shown))
@@ -113,7 +113,7 @@ describe.skipIf(skipOrFail())('hosts with one NIC', () => {
   test.each([
     ['server', 'worker', FOR_ADMINS],
     ['worker', 'server', FOR_ADMINS.filter((port) => port !== 6443)],
-  ])('nodes, admins and strangers each reach their ports of the %s', async (name, other, forAdmins) => {
+  ])('nodes, admins and outsiders each reach only their allowed ports on the %s', async (name, other, forAdmins) => {
     const [host, node, { admin, stranger }] = [site.lab.host(name), site.lab.host(other), site.lab]
     expect(await from(node, host.address)).toEqual(FOR_NODES)
     expect(await from(admin, host.address)).toEqual(forAdmins)

@@ -21,7 +21,7 @@ firewall:
       to: admins
 `
 
-describe.skipIf(skipOrFail())('a server that dies for good', () => {
+describe.skipIf(skipOrFail())('a permanently lost server', () => {
   let site: Site
   beforeAll(async () => {
     const hosts = { one: 'server', two: 'server', three: 'server', worker: 'worker', spare: 'spare' }
@@ -34,7 +34,7 @@ describe.skipIf(skipOrFail())('a server that dies for good', () => {
     writeFileSync(file, await site.must(['kubeconfig', 'lasting']), { mode: 0o600 })
     return site.kubectl(file, ...args)
   }
-  test('is replaced by a free host, and cleaned when it comes back', async () => {
+  test('is replaced by a spare host, and cleaned up if it comes back', async () => {
     const { lab } = site
     const before = site.spec('before', specOf(lab.admin.address, ['one', 'two', 'three']))
     await site.must(['apply', '-f', before, '--yes', '--wait'], { timeoutMs: 900_000 })

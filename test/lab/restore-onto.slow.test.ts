@@ -18,7 +18,7 @@ options: { disable: [coredns, local-storage, metrics-server, servicelb, traefik]
 describe.skipIf(skipOrFail()).each([
   ['the only server', ['one']],
   ['each of three servers', ['one', 'two', 'three']],
-])('%s is lost', (_what, servers) => {
+])('restoring onto a spare host after %s is lost', (_what, servers) => {
   let site: Site
   beforeAll(async () => {
     const lost = Object.fromEntries(servers.map((name) => [name, 'server']))
@@ -32,7 +32,7 @@ describe.skipIf(skipOrFail()).each([
     return site.kubectl(file, ...args)
   }
 
-  test('another host goes on from the copy, with the agents', async () => {
+  test('the spare host restores the backup and the existing agents rejoin', async () => {
     await site.must(['apply', '-f', site.spec('before', specOf(servers)), '--yes', '--wait'], {
       timeoutMs: 900_000,
     })

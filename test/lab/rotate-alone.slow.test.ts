@@ -16,7 +16,7 @@ const isReal = process.env['K3S_BIN'] !== undefined
 /** The stand-in has no Secrets. */
 const KEPT = isReal ? ['secret', 'generic'] : ['configmap']
 
-describe.skipIf(skipOrFail())('a single server on SQLite', () => {
+describe.skipIf(skipOrFail())('rotation on a single SQLite server', () => {
   let site: Site
   let kubeconfig = ''
 
@@ -45,7 +45,7 @@ describe.skipIf(skipOrFail())('a single server on SQLite', () => {
     return isReal ? Buffer.from(word, 'base64').toString() : word
   }
 
-  test('gets new tokens', async () => {
+  test('rotates the server and agent tokens, and data stays readable after a restart', async () => {
     const before = [await token('server'), await token('agent')]
     await site.must(['rotate', 'server-token', 'alone', '--yes', '--wait'], LONG)
     await site.must(['rotate', 'agent-token', 'alone', '--yes', '--wait'], LONG)
@@ -55,7 +55,7 @@ describe.skipIf(skipOrFail())('a single server on SQLite', () => {
   }, 900_000)
 
   test.runIf(isReal)(
-    'gets new encryption keys',
+    'rotates the encryption keys, and Secrets stay readable after a restart',
     async () => {
       await site.must(['rotate', 'encryption-keys', 'alone', '--yes', '--wait'], LONG)
       expect(await wordAfterRestart()).toBe('still-here')
@@ -63,7 +63,7 @@ describe.skipIf(skipOrFail())('a single server on SQLite', () => {
     900_000,
   )
 
-  test('goes back to a snapshot from before all that', async () => {
+  test('restores a snapshot taken before the rotations', async () => {
     const now = await token('server')
     const snapshot = 'before-server-token-1-1'
     await site.must(['restore', 'alone', '--snapshot', snapshot, '--confirm', 'alone', '--wait'], LONG)

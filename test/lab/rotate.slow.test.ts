@@ -110,7 +110,7 @@ describe.skipIf(skipOrFail())('rotations in a cluster of three servers and a wor
       ),
     )
 
-  test('every host gets new certificates, one server after the other, although a step and the agent that runs it are killed', async () => {
+  test('renews certificates on every host, one at a time, even when a step process is killed', async () => {
     const before = await until('the dates of every host', async () => {
       const now = await ends()
       return ALL.every((name) => [...now.keys()].some((key) => key.startsWith(`${name} `))) ? now : null
@@ -147,7 +147,7 @@ describe.skipIf(skipOrFail())('rotations in a cluster of three servers and a wor
   }
   const served = (): Promise<readonly string[]> => onAll(SERVERS, 'curl -sk https://127.0.0.1:6443/cacerts')
 
-  test('the CA is replaced, although the first server loses its power while the datastore takes the new one', async () => {
+  test('rotates the CA even when the first server loses power during the datastore update', async () => {
     const before = await served()
     expect(before).toHaveLength(1)
     const since = Date.now()
@@ -179,7 +179,7 @@ describe.skipIf(skipOrFail())('rotations in a cluster of three servers and a wor
     expect(await served()).toEqual(now)
   }, 900_000)
 
-  test('a new server token, although the first server loses its power while the datastore takes it', async () => {
+  test('rotates the server token even when the first server loses power during the datastore update', async () => {
     const before = await tokens('server', SERVERS)
     expect(before).toHaveLength(1)
     const since = Date.now()
@@ -196,7 +196,7 @@ describe.skipIf(skipOrFail())('rotations in a cluster of three servers and a wor
     await restartServers()
   }, 900_000)
 
-  test('a new agent token, also for a worker that was away and whose Node is gone', async () => {
+  test('rotates the agent token, including on a worker that was offline and whose Node was deleted', async () => {
     const before = await tokens('agent', ALL)
     expect(before).toHaveLength(1)
     const worker = site.lab.host('worker')
@@ -220,7 +220,7 @@ describe.skipIf(skipOrFail())('rotations in a cluster of three servers and a wor
   }, 900_000)
 
   test.runIf(process.env['K3S_BIN'])(
-    'new encryption keys, by which every Secret can still be read',
+    'rotates the encryption keys, and Secrets stay readable after a restart',
     async () => {
       const state = (name: string): Promise<string> =>
         site.lab.host(name).must('cat /var/lib/rancher/k3s/server/cred/encryption-state.json')
@@ -239,7 +239,7 @@ describe.skipIf(skipOrFail())('rotations in a cluster of three servers and a wor
     1_500_000,
   )
 
-  test('a snapshot from before the new server token brings the old one back', async () => {
+  test('restoring a snapshot from before the token rotation brings back the old server token', async () => {
     const now = await tokens('server', SERVERS)
     const snapshot = 'before-server-token-1-1'
     await site.must(['restore', 'lasting', '--snapshot', snapshot, '--confirm', 'lasting', '--wait'], LONG)
@@ -249,7 +249,7 @@ describe.skipIf(skipOrFail())('rotations in a cluster of three servers and a wor
     await restartServers()
   }, 900_000)
 
-  test('a snapshot from before the new CA brings the old one back, and all hosts follow it', async () => {
+  test('restoring a snapshot from before the CA rotation brings back the old CA on all hosts', async () => {
     const replaced = await served()
     const snapshots = await list(site, 'snapshots', SnapshotShownSchema)
     const [first] = snapshots

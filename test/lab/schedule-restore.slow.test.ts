@@ -23,7 +23,7 @@ const MINUTES_CLI = { timeoutMs: 280_000 }
 
 const sumOf = (bytes: Uint8Array): string => createHash('sha256').update(bytes).digest('hex')
 
-describe.skipIf(skipOrFail())('a firing during a restore', () => {
+describe.skipIf(skipOrFail())('a scheduled snapshot that comes due during a restore', () => {
   let site: Site
   let one: Host
   let kubeconfig = ''
@@ -55,7 +55,7 @@ describe.skipIf(skipOrFail())('a firing during a restore', () => {
   })
   afterAll(() => site.close())
 
-  test('waits for it, is not taken for the life before, and comes again for the new one', async () => {
+  test('waits for the restore, is rejected for the old incarnation and runs again for the new one', async () => {
     const since = Date.now()
     const restored = site.drover(
       ['restore', 'home', '--snapshot', manual, '--confirm', 'home', '--wait'],
@@ -98,7 +98,7 @@ describe.skipIf(skipOrFail())('a firing during a restore', () => {
     expect(endOf(good)).toMatchObject({ result: { incarnation: 2 } })
   })
 
-  test('nothing is lost by it: what was restored, what was set aside, the snapshots before and after', async () => {
+  test('keeps the restored data, the rollback copy and the snapshots from before and after', async () => {
     expect(await kubectl('get', 'configmaps', '-n', 'default', '-o', 'name')).toContain('configmap/dear')
     expect(await one.must('ls -d /var/lib/rancher/k3s/server/db.before-2')).toContain('db.before-2')
     const all = await until(
@@ -117,7 +117,7 @@ describe.skipIf(skipOrFail())('a firing during a restore', () => {
       expect(sumOf(readFileSync(join(one.root, 'var/lib/drover/snapshots', name, 'state.db')))).toBe(sha256)
   })
 
-  test('what was kept around changes long ago goes with the next good one, by name', async () => {
+  test('the next successful snapshot prunes old pre-change snapshots and reports their names', async () => {
     const folder = '/var/lib/drover/snapshots'
     for (const minor of [31, 32, 33, 34]) {
       const name = `before-v1.${String(minor)}.0-1`
@@ -144,7 +144,7 @@ describe.skipIf(skipOrFail())('a firing during a restore', () => {
     })
   })
 
-  test('is listed, and found no more once the next is good', async () => {
+  test('the failed job is listed, and its warning clears after the next successful one', async () => {
     const shown = await until(
       'the firings',
       async () => {

@@ -10,7 +10,7 @@ import type { Host } from './host.ts'
 import { skipOrFail } from './skip-or-fail.ts'
 import { until } from './until.ts'
 
-describe.skipIf(skipOrFail())('a schedule on a real host', () => {
+describe.skipIf(skipOrFail())('scheduled snapshots on a systemd host', () => {
   let site: Site
   let one: Host
   let began = 0
@@ -29,7 +29,7 @@ describe.skipIf(skipOrFail())('a schedule on a real host', () => {
   const shown = async (): Promise<Cluster['schedules']> =>
     ClusterSchema.parse(JSON.parse(await site.must(['describe', 'cluster', 'home', '-o', 'json']))).schedules
 
-  test('is set with the cluster, and told', async () => {
+  test('the schedule is installed with the cluster and shown by describe', async () => {
     const [run] = await list(site, 'runs', RunSchema)
     expect(run?.orders.map(({ kind, state }) => `${kind} ${state}`)).toContain('schedule.set done')
     const [schedule] = await until('the facts', async () => ((await shown()).length > 0 ? shown() : null))
@@ -45,7 +45,7 @@ describe.skipIf(skipOrFail())('a schedule on a real host', () => {
     )
   })
 
-  test('goes on while the coordinator is away: three firings, three snapshots, each once', async () => {
+  test('takes three snapshots, each exactly once, while the coordinator is down', async () => {
     await site.killCoordinator()
     const since = Date.now()
     await until('three firings', () => (endsOf(takesOf(one, since)).length >= 3 ? true : null), MINUTES)
@@ -59,7 +59,7 @@ describe.skipIf(skipOrFail())('a schedule on a real host', () => {
     expect(names()).toContain(made[2]?.name)
   })
 
-  test('is told when the coordinator is back', async () => {
+  test('reports the results once the coordinator is back', async () => {
     await site.startCoordinator()
     const known = (): boolean =>
       journalsOf(one, began)
@@ -74,7 +74,7 @@ describe.skipIf(skipOrFail())('a schedule on a real host', () => {
     expect((schedule?.nextAt ?? 0) - (schedule?.lastAt ?? 0)).toBeGreaterThan(0)
   })
 
-  describe('a scheduled snapshot that is disturbed', () => {
+  describe('an interrupted scheduled snapshot', () => {
     const ended = (since: number, count: number): Promise<true> =>
       until(
         `${String(count)} firings`,
@@ -86,7 +86,7 @@ describe.skipIf(skipOrFail())('a schedule on a real host', () => {
       ['agent', 'FIRED', 'run'],
       ['agent', 'DONE', 'run'],
       ['child', 'CHECKED', 'run-step'],
-    ] as const)('by a kill of the %s at %s ends once and well', async (_name, type, victim) => {
+    ] as const)('completes exactly once when the %s process is killed at %s', async (_name, type, victim) => {
       const since = Date.now()
       await moment({ host: one, kind: 'snapshot.take', type, since })
       killAgent(site.lab.name, one, victim)
@@ -98,7 +98,7 @@ describe.skipIf(skipOrFail())('a schedule on a real host', () => {
         expect(records.filter((record) => record.type === 'FIRED' || record.type === 'DONE')).toHaveLength(2)
     })
 
-    test('by a power cut is whole: nothing torn, nothing twice, and the next is good', async () => {
+    test('leaves no partial or duplicate snapshot after a power cut, and the next one succeeds', async () => {
       const since = Date.now()
       await moment({ host: one, kind: 'snapshot.take', type: 'APPLYING', since })
       await one.powerCut()
@@ -111,7 +111,7 @@ describe.skipIf(skipOrFail())('a schedule on a real host', () => {
         expect(await one.must(`ls /var/lib/drover/snapshots/${name}`)).toBe('meta.json\nstate.db\n')
     })
 
-    test('by an order waits for it, and is good then', async () => {
+    test('waits for a running order to finish and then succeeds', async () => {
       if (!site.k3s.isReal) await one.writeFile('/etc/k3s-double.json', JSON.stringify({ apiMs: 65_000 }))
       const began = Date.now()
       const applied = site.drover(
@@ -146,7 +146,7 @@ describe.skipIf(skipOrFail())('a schedule on a real host', () => {
     })
   })
 
-  test('goes with the cluster', async () => {
+  test('deleting the cluster removes the schedule', async () => {
     await site.must(['delete', 'cluster', 'home', '--confirm', 'home', '--wait'], { timeoutMs: 200_000 })
     expect(await one.must('ls /var/lib/drover')).not.toContain('schedules')
   })

@@ -9,13 +9,13 @@ const asked = (env: Record<string, string>) =>
   })
 
 describe('skipOrFail', () => {
-  it('skips loudly where commands are missing, with the way to get them', async () => {
+  it('returns true and prints install instructions when required commands are missing', async () => {
     const { code, stdout, stderr } = await asked({ PATH: '/nowhere', CI: '' })
     expect({ code, stdout }).toEqual({ code: 0, stdout: 'true\n' })
     expect(stderr).toContain('systemd-nspawn: apt-get install systemd-container')
   })
 
-  it('fails there with CI set', async () => {
+  it('throws when required commands are missing and CI is set', async () => {
     const { code, stderr } = await asked({ PATH: '/nowhere', CI: 'true' })
     expect(code).not.toBe(0)
     expect(stderr).toContain('debootstrap: apt-get install debootstrap')

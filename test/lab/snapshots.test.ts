@@ -12,7 +12,7 @@ import { until } from './until.ts'
 const example = fileURLToPath(new URL('../../deploy/examples/small.yaml', import.meta.url))
 const LONG = { timeoutMs: 280_000 }
 
-describe.skipIf(skipOrFail())('a cluster goes back to a snapshot', () => {
+describe.skipIf(skipOrFail())('snapshot and restore of a SQLite cluster', () => {
   let site: Site
   let one: Host
   let two: Host
@@ -39,7 +39,7 @@ describe.skipIf(skipOrFail())('a cluster goes back to a snapshot', () => {
   })
   afterAll(() => site.close())
 
-  test('there is a cluster', async () => {
+  test('creates a cluster with one server and one worker', async () => {
     const file = site.spec('small', readFileSync(example, 'utf8').replace('v1.36.2+k3s1', 'VERSION'))
     await site.must(['apply', '-f', file, '--yes', '--wait'], LONG)
     kubeconfig = join(site.place, 'home.yaml')
@@ -47,7 +47,7 @@ describe.skipIf(skipOrFail())('a cluster goes back to a snapshot', () => {
     expect(await kubectl('get', 'nodes')).toContain('two')
   })
 
-  test('a snapshot is taken while k3s writes, and listed with what is in it', async () => {
+  test('takes a consistent snapshot during writes and lists its metadata', async () => {
     await kubectl('create', 'configmap', 'dear', '--from-literal=a=b', '-n', 'default')
     const writing = (async (): Promise<void> => {
       for (let index = 0; index < 10; index += 1)
@@ -73,7 +73,7 @@ describe.skipIf(skipOrFail())('a cluster goes back to a snapshot', () => {
     )
   })
 
-  test('what was deleted since is back, what was made since is gone; the agent was not restarted', async () => {
+  test('a restore brings back deleted objects and drops newer ones without restarting the k3s agent', async () => {
     const [taken] = await snapshots()
     await kubectl('delete', 'configmap', 'dear', '-n', 'default')
     await kubectl('create', 'configmap', 'later', '--from-literal=a=b', '-n', 'default')
@@ -105,7 +105,7 @@ describe.skipIf(skipOrFail())('a cluster goes back to a snapshot', () => {
     ).toContain('enabled')
   })
 
-  test('the restored cluster has a snapshot of its own, and there is nothing left to do', async () => {
+  test('the restored cluster gets a new snapshot, and reapplying the spec does nothing', async () => {
     const [after, before] = await snapshots()
     expect([after?.name, after?.incarnation]).toEqual(['restored-2', 2])
     process.stdout.write(
@@ -118,7 +118,7 @@ describe.skipIf(skipOrFail())('a cluster goes back to a snapshot', () => {
     expect(await configMaps()).toContain('configmap/works')
   })
 
-  test('a snapshot of which a bit is flipped is refused, and the cluster goes on', async () => {
+  test('refuses to restore a corrupted snapshot and leaves the cluster running', async () => {
     const after = await until('the backup', async () => {
       const [newest] = await snapshots()
       return typeof newest?.copied === 'number' ? newest : null
@@ -141,7 +141,7 @@ describe.skipIf(skipOrFail())('a cluster goes back to a snapshot', () => {
     )
   })
 
-  test('one is deleted under an approval, the last good one never', async () => {
+  test('deletes a snapshot after confirmation, but never the last good one', async () => {
     const [, before] = await snapshots()
     await site.must(['snapshot', 'delete', 'home', 'restored-2', '--confirm', 'restored-2'], LONG)
     const [extra = ''] = /manual-\w+/.exec(await site.must(['snapshot', 'now', 'home'], LONG)) ?? []

@@ -17,7 +17,7 @@ const root = fileURLToPath(new URL('../..', import.meta.url))
 const arch = ownArch()
 const MINUTE = 60_000
 
-describe.skipIf(skipOrFail())('state files on real hosts', () => {
+describe.skipIf(skipOrFail())('recovery from damaged state files on systemd hosts', () => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-state-'))
   let lab: Lab
   let main: Host
@@ -61,7 +61,7 @@ describe.skipIf(skipOrFail())('state files on real hosts', () => {
       return stdout.includes(`"state":"${state}"`) ? stdout : null
     })
 
-  test('a host whose files a power cut has emptied comes back, and says what it did', async () => {
+  test('the agent recovers from state files emptied by a power cut and logs each repair', async () => {
     await isBack()
     const files = ['boot.json', 'enrolment.json', 'fences.json', 'keys/seal.json']
     await one.must(`cd /var/lib/drover; for f in ${files.join(' ')}; do : >$f; done`)
@@ -72,7 +72,7 @@ describe.skipIf(skipOrFail())('state files on real hosts', () => {
     for (const file of files) expect(log).toMatch(new RegExp(`^/var/lib/drover/${file}:? is .*; .*$`, 'm'))
   })
 
-  test('one whose settings are empty says what to run, and that brings it back as the same host', async () => {
+  test('an agent with an empty config asks for a join command, which restores it with the same identity', async () => {
     const before = await one.must('cat /var/lib/drover/enrolment.json')
     await one.must('systemctl stop drover-agent; : >/etc/drover/agent.json; systemctl start drover-agent')
     expect(await agentSays('refused')).toContain(
@@ -83,7 +83,7 @@ describe.skipIf(skipOrFail())('state files on real hosts', () => {
     expect(await one.must('cat /var/lib/drover/enrolment.json')).toBe(before)
   })
 
-  test('drover-coordinator restore stops the service, puts the backup back, starts it, and hosts are back', async () => {
+  test('drover-coordinator restore stops the service, restores the backup and restarts it, and hosts reconnect', async () => {
     await isBack()
     await main.must(`drover-coordinator backup ${BACKUP}`)
     await main.must('drover install-line')
@@ -99,7 +99,7 @@ describe.skipIf(skipOrFail())('state files on real hosts', () => {
     expect(await main.must('find /var/lib/drover-coordinator ! -user drover')).toBe('')
   })
 
-  test('a power cut that leaves an empty database is told, and the command that it names brings all back', async () => {
+  test('the coordinator reports an empty database after a power cut and prints a restore command that works', async () => {
     await main.powerCut()
     await main.boot()
     await main.must(

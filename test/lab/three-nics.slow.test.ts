@@ -37,7 +37,7 @@ const found = async (site: Site, node: string): Promise<unknown> => {
 }
 
 describe.skipIf(skipOrFail())('hosts with three NICs', () => {
-  test('nodes use the network that the spec names, beside one with a second default route', async () => {
+  test('nodes use the network named in the spec, even when another one has a second default route', async () => {
     const [site, server, worker] = await open('three')
     for (const host of [server, worker]) await host.must('ip route add default via 10.10.0.1 metric 200')
     expect(await found(site, '10.20.0.0/24')).toMatchObject([
@@ -51,7 +51,7 @@ describe.skipIf(skipOrFail())('hosts with three NICs', () => {
     expect(await site.must(['check', 'network', 'three'])).toContain('2 of 2 paths')
   })
 
-  test('nodes use a VLAN on a bond of two, and not the bond itself', async ({ skip }) => {
+  test('nodes use a VLAN on a two-NIC bond, not the bond itself', async ({ skip }) => {
     const [site, server, worker] = await open('bond')
     skip((await server.sh(HAS_BONDS)).code !== 0, 'this kernel has no bonds or no VLANs')
     for (const host of [server, worker])

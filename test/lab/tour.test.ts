@@ -18,7 +18,7 @@ const { version } = JSON.parse(readFileSync(`${root}package.json`, 'utf8')) as {
 const ARCHIVE = `drover-${version}-linux-amd64.tar.gz`
 const NAMES = ['one', 'two', 'three'] as const
 
-describe.skipIf(skipOrFail())('the tour of the README, typed into three hosts', () => {
+describe.skipIf(skipOrFail())('the README tour, run on three hosts', () => {
   const blocks = readTour(readFileSync(`${root}README.md`, 'utf8'))
   const work = `/tmp/drover-tour-${String(process.pid)}`
   let lab: Lab
@@ -72,7 +72,7 @@ describe.skipIf(skipOrFail())('the tour of the README, typed into three hosts', 
     await run(['rm', '-rf', work])
   })
 
-  test('every block has its place, and none is left out here', () => {
+  test('the tour has exactly the blocks that this test runs, each on the expected host', () => {
     expect(blocks.map(({ on, text }) => `${on}: ${text.split('\n')[0] ?? ''}`)).toEqual([
       'in the repository: npm run package',
       'one: tar xf drover-*-linux-amd64.tar.gz',
@@ -90,7 +90,7 @@ describe.skipIf(skipOrFail())('the tour of the README, typed into three hosts', 
     ])
   })
 
-  test('the archive is made and installed, and says what comes next', async () => {
+  test('the archive builds and installs, and each command prints the next one', async () => {
     await runOrThrow(['sh', '-euc', `${block('npm run package').text.trim()} -- --fast`], {
       cwd: root,
       timeoutMs: 280_000,
@@ -100,7 +100,7 @@ describe.skipIf(skipOrFail())('the tour of the README, typed into three hosts', 
     expect(await type('drover init')).toContain('drover install-line --count 2')
   })
 
-  test('the pasted lines enrol three hosts', async () => {
+  test('the join commands enrol three hosts', async () => {
     expect(await type('role=server')).toContain('This host is enrolled')
     expect((await type('role=worker')).match(/This host is enrolled/g)).toHaveLength(2)
     await until('three inventories', async () => {
@@ -114,7 +114,7 @@ describe.skipIf(skipOrFail())('the tour of the README, typed into three hosts', 
       expect(shown).toMatch(new RegExp(`^${name} +active +connected.*${lab.host(name).address}`, 'm'))
   })
 
-  test('a plan shows it, the approved run outlives a reboot of its own coordinator and server', async () => {
+  test('the approved run completes despite a reboot of the host that runs the coordinator and the server', async () => {
     expect(await type('artifacts import')).toContain(k3s.version)
     expect(await type('drover plan')).toMatch(/^server +one +[^]*Approve it with: drover approve fc-/m)
     const since = Date.now()
@@ -130,18 +130,18 @@ describe.skipIf(skipOrFail())('the tour of the README, typed into three hosts', 
     expect(ended).toMatchObject({ state: 'done', planned: 10 })
   })
 
-  test('the kubeconfig of the page works', async () => {
+  test("the README's kubeconfig commands work", async () => {
     const shown = await type('drover kubeconfig')
     expect(shown).toContain('API up')
     expect(shown.match(/^(?:one|two|three) +Ready/gm)).toHaveLength(3)
   })
 
-  test('the coordinator has a watchdog, and a bound for its memory', async () => {
+  test("the coordinator's unit has a watchdog and a memory limit", async () => {
     const shown = await must(one, 'systemctl show drover-coordinator -p WatchdogUSec -p MemoryMax')
     expect(shown.trim().split('\n').toSorted()).toEqual(['MemoryMax=1073741824', 'WatchdogUSec=3min'])
   })
 
-  test('the way back leaves three bare hosts', async () => {
+  test('the uninstall steps restore all three hosts to their original state', async () => {
     expect(await type('drover delete cluster')).toMatch(/run run-[a-z2-7]{16} done\n$/)
     await type('current/install.sh')
     await type('--uninstall --purge')

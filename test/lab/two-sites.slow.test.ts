@@ -56,7 +56,7 @@ describe.skipIf(skipOrFail())('two-sites.yaml on WireGuard', () => {
   })
   afterAll(() => site.close())
 
-  test('nodes are on the tunnel, and reach each other there alone', async () => {
+  test('nodes use the WireGuard interface and reach each other only through it', async () => {
     const { hosts } = TopologySchema.parse(
       JSON.parse(await site.must(['get', 'topology', 'two-sites', '-o', 'json'])),
     )
@@ -70,7 +70,7 @@ describe.skipIf(skipOrFail())('two-sites.yaml on WireGuard', () => {
   })
 
   test.runIf(process.env['K3S_BIN'] !== undefined)(
-    'pods have the MTU that the tunnel leaves them',
+    "the pod network's MTU accounts for the tunnel's overhead",
     async () => {
       const { paths } = NetworkCheckSchema.parse(
         JSON.parse(await site.must(['check', 'network', 'two-sites', '-o', 'json'])),
@@ -79,7 +79,7 @@ describe.skipIf(skipOrFail())('two-sites.yaml on WireGuard', () => {
     },
   )
 
-  test('the tunnel is made anew through the firewall, when no connection of before is left', async () => {
+  test('the tunnel reconnects through the firewall after conntrack is flushed', async () => {
     await worker.powerCut()
     await server.must('conntrack -F')
     await worker.boot()

@@ -11,7 +11,7 @@ const PORTS = [22, 80, 111, 443, 2379, 2380, 6443, 7946, 9100, 10_250, 30_080]
 const FIRST = '10.0.0.100'
 const hasPool = canRun('metallb')
 
-describe.skipIf(skipOrFail())('two virtual machines at home', () => {
+describe.skipIf(skipOrFail())('the two-vms example with MetalLB', () => {
   let site: Site
   let spec: Example
   let master: Host
@@ -33,7 +33,7 @@ describe.skipIf(skipOrFail())('two virtual machines at home', () => {
   })
   afterAll(() => site.close())
 
-  test('a pool with an address that another machine has is refused', async () => {
+  test('rejects a pool that contains an address in use by another machine', async () => {
     await site.lab.router.exec(['ip', 'address', 'add', '10.0.0.140/32', 'dev', 'br0'])
     const refused = await planSpec(site, withPool('10.0.0.100-10.0.0.150'))
     await site.lab.router.exec(['ip', 'address', 'delete', '10.0.0.140/32', 'dev', 'br0'])
@@ -42,7 +42,7 @@ describe.skipIf(skipOrFail())('two virtual machines at home', () => {
     expect((await planSpec(site, withPool('10.0.0.100-10.0.0.150'))).text).not.toContain('already answers')
   })
 
-  test('come up, and each place reaches what is meant for it and nothing else', async () => {
+  test('the cluster comes up, and each source reaches only the ports that are allowed for it', async () => {
     await applySpec(site, spec)
     const { admin, stranger } = site.lab
     const gossip = hasPool ? [7946] : []
@@ -66,14 +66,14 @@ describe.skipIf(skipOrFail())('two virtual machines at home', () => {
     expect(await heardBy(worker, 8472, [stranger, admin, master])).toEqual([master.address])
   })
 
-  test('a pool that grows over the address of a node is refused', async () => {
+  test("rejects a pool that is extended to include a node's address", async () => {
     expect((await planSpec(site, withPool('10.0.0.12-10.0.0.150'))).text).toContain(
       'ERROR 10.0.0.12 in the pool 10.0.0.12-10.0.0.150 is the address of worker',
     )
   })
 
   test.runIf(hasPool)(
-    'a host answers ARP for the address of a Service, and its open port leads to the pod',
+    "a host answers ARP for a Service's address, and the exposed port reaches the pod",
     async () => {
       await openPod({ on: worker, server: master, isReal: true, index: 1, hostPorts: [] })
       await kubectl(master, [
@@ -108,7 +108,7 @@ describe.skipIf(skipOrFail())('two virtual machines at home', () => {
   }
 
   test.runIf(hasPool)(
-    "a chart that doesn't exist is named in helm's words, and what runs stays",
+    "shows Helm's error for a missing chart and keeps the running release",
     async () => {
       await failsWith(
         { chart: 'https://%{KUBERNETES_API}%/static/charts/metallb-9.9.9.tgz' },
@@ -119,7 +119,7 @@ describe.skipIf(skipOrFail())('two virtual machines at home', () => {
   )
 
   test.runIf(hasPool)(
-    'an upgrade that fails half-way uninstalls nothing, and the command that status names leads on',
+    'a failed Helm upgrade uninstalls nothing, and the command shown in status recovers it',
     async () => {
       const command = await failsWith(
         { values: { controller: { priorityClassName: 'No_Name' } } },
@@ -131,7 +131,7 @@ describe.skipIf(skipOrFail())('two virtual machines at home', () => {
     },
   )
 
-  test.runIf(hasPool)('taken off the list, nothing of MetalLB is left', async () => {
+  test.runIf(hasPool)('removing MetalLB from the spec uninstalls it completely', async () => {
     await applySpec(site, { ...spec, addons: [] })
     expect(await kubectl(master, ['get', 'pods', '-n', 'metallb-system', '-o', 'name'])).toBe('')
     expect(await master.must("find /var/lib/rancher/k3s/server -name 'drover-*'")).toBe('')

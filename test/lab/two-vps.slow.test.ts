@@ -39,7 +39,7 @@ const NodesSchema = z.object({
 const NAMES_ON =
   "const s=require('tls').connect({host:process.argv[1],port:6443,rejectUnauthorized:false},()=>{console.log(s.getPeerCertificate().subjectaltname);s.end()})"
 
-describe.skipIf(skipOrFail())('two rented machines', () => {
+describe.skipIf(skipOrFail())('the two-vps example', () => {
   let site: Site
   let master: Host
   let worker: Host
@@ -72,7 +72,7 @@ describe.skipIf(skipOrFail())('two rented machines', () => {
   })
   afterAll(() => site.close())
 
-  test('a later file that would take a kernel value away at the next boot is refused before anything is changed', async () => {
+  test('rejects the plan when a sysctl.d file would override a required value at the next boot', async () => {
     const file = site.spec('two-vps', text)
     const planned = (what: string, isSo: (shown: string) => boolean): Promise<string> =>
       until(
@@ -100,7 +100,7 @@ describe.skipIf(skipOrFail())('two rented machines', () => {
     expect(await values(worker)).toEqual(OTHERS)
   })
 
-  test('come up whole: the kernel values are planned before k3s starts', async () => {
+  test('the cluster comes up, with sysctls set before k3s starts', async () => {
     const file = site.spec('two-vps', text)
     const planned = ForecastSchema.parse(JSON.parse(await site.must(['plan', '-f', file, '-o', 'json'])))
     const kinds = planned.phases.map((phase) =>
@@ -123,7 +123,7 @@ describe.skipIf(skipOrFail())('two rented machines', () => {
     expect((await site.drover(['apply', '-f', file])).stdout).toContain('Nothing to do')
   })
 
-  test('protect-kernel-defaults: the kubelets run, with the values that they insist on', async () => {
+  test('protect-kernel-defaults: the kubelets run with the sysctls that they require', async () => {
     for (const host of [master, worker]) {
       expect(await values(host)).toEqual(KUBELET_SYSCTLS)
       expect(await host.readFile(DROVER.sysctlFile)).toContain('\nkernel.panic = 10\n')
@@ -136,7 +136,7 @@ describe.skipIf(skipOrFail())('two rented machines', () => {
     }
   })
 
-  test('labels and taint are on the Nodes, and only there', async () => {
+  test('each Node has its labels, and only the server is tainted', async () => {
     const control = { key: 'node-role.kubernetes.io/control-plane', effect: 'NoSchedule' }
     const nodes = await until('the last taints of the start to go', async () => {
       const both = await Promise.all([nodeOf(master), nodeOf(worker)])
@@ -152,14 +152,14 @@ describe.skipIf(skipOrFail())('two rented machines', () => {
     ])
   })
 
-  test('tls-san and write-kubeconfig-mode: the public address is on the certificate, the kubeconfig is root alone', async () => {
+  test('tls-san and write-kubeconfig-mode: the certificate has the public address and only root can read the kubeconfig', async () => {
     const shown = await site.lab.admin.exec([process.execPath, '-e', NAMES_ON, master.address])
     expect(shown.stdout).toContain('IP Address:198.51.100.11')
     expect(shown.stdout).toContain(`IP Address:${master.address}`)
     expect(await master.must('stat -c "%a %U" /etc/rancher/k3s/k3s.yaml')).toBe('600 root\n')
   })
 
-  test('disable: neither Traefik nor ServiceLB is there', async () => {
+  test('disable: neither Traefik nor ServiceLB is installed', async () => {
     const there = await Promise.all(
       ['deployments', 'daemonsets', 'jobs', 'pods'].map((kind) => kubectl('get', kind, '-A', '-o', 'name')),
     )
@@ -171,7 +171,7 @@ describe.skipIf(skipOrFail())('two rented machines', () => {
     expect(await kubectl('get', 'service', 'public', '-o', 'jsonpath={.status.loadBalancer}')).toBe('{}')
   })
 
-  test('secrets-encryption and flannel-backend are those of the spec', async () => {
+  test('secrets-encryption and flannel-backend match the spec', async () => {
     const drop = await master.readFile('/etc/rancher/k3s/config.yaml.d/50-drover.yaml')
     expect(drop).toContain('secrets-encryption: true')
     expect(drop).toMatch(/flannel-backend: "?vxlan/)
@@ -189,7 +189,7 @@ describe.skipIf(skipOrFail())('two rented machines', () => {
       expect(await host.must('ip -d link show flannel.1')).toContain('vxlan')
   })
 
-  test('the deleted cluster gives the kernel back what it had', async () => {
+  test('deleting the cluster restores the original sysctls', async () => {
     await site.must(['delete', 'cluster', 'two-vps', '--confirm', 'two-vps', '--wait'], {
       timeoutMs: 280_000,
     })

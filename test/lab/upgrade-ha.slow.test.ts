@@ -33,7 +33,7 @@ const NodesSchema = z.object({
 type Node = { readonly version: string; readonly isCordoned: boolean; readonly isMarked: boolean }
 type Nodes = Readonly<Record<string, Node>>
 
-describe.skipIf(skipOrFail())('a newer k3s on three servers and an agent, each drained', () => {
+describe.skipIf(skipOrFail())('upgrading three servers and an agent with draining', () => {
   let site: Site
   let next: K3sBinary
   let kubeconfig = ''
@@ -104,7 +104,7 @@ describe.skipIf(skipOrFail())('a newer k3s on three servers and an agent, each d
   }, 900_000)
   afterAll(() => site.close())
 
-  test('comes to the leader last; a coordinator that dies meanwhile leaves no Node cordoned, and what a person cordoned stays so', async () => {
+  test("upgrades the etcd leader last, uncordons Nodes despite a coordinator crash and keeps the user's own cordon", async () => {
     await kubectl('cordon', 'four')
     const [led, since] = [await leader(), Date.now()]
     await apply(next.version)
@@ -127,7 +127,7 @@ describe.skipIf(skipOrFail())('a newer k3s on three servers and an agent, each d
     await kubectl('uncordon', 'four')
   })
 
-  test('can be taken back within its minor version; whoever is drained while the run is paused accepts pods', async () => {
+  test('downgrades within a minor version, and uncordons drained Nodes while the run is paused', async () => {
     const file = site.spec('back', specOf(site.k3s.version))
     const plan = await site.must(['plan', '-f', file])
     expect(plan).toContain(`goes back from ${next.version} to ${site.k3s.version}`)

@@ -60,7 +60,7 @@ spec:
       volumeMounts: [{ name: host, mountPath: /srv }]
 `
 
-describe.skipIf(skipOrFail())('another k3s', () => {
+describe.skipIf(skipOrFail())('upgrading k3s', () => {
   let site: Site
   let next: K3sBinary
   beforeAll(async () => {
@@ -102,7 +102,7 @@ describe.skipIf(skipOrFail())('another k3s', () => {
         : null
     })
 
-  test('an upgraded cluster is restored to the snapshot from before, with the k3s that took it', async () => {
+  test('restoring the pre-upgrade snapshot with --with-k3s also restores the old k3s version', async () => {
     const { k3s, lab } = site
     const spec = ({ version }: K3sBinary): string => site.spec('cached', specOf(`${version}, origin: cache`))
     await site.must(['apply', '-f', spec(k3s), '--yes', '--wait'], LONG)
@@ -134,7 +134,7 @@ describe.skipIf(skipOrFail())('another k3s', () => {
     expect((await site.drover(['apply', '-f', spec(k3s)])).stdout).toContain('Nothing to do')
   })
 
-  test('waits beside the old one; a k3s that dies meanwhile comes back as it was; no kubelet is ahead', async () => {
+  test('stages the new binary, so a k3s that crashes restarts on the old version and no kubelet is newer than the API server', async () => {
     const { k3s, lab } = site
     const [one, two] = [lab.host('one'), lab.host('two')]
     const apply = (name: string, version: string): Promise<string> =>
@@ -183,7 +183,7 @@ describe.skipIf(skipOrFail())('another k3s', () => {
 
   // The stand-in runs no pods.
   test.runIf(process.env['K3S_BIN'])(
-    'a pod that fails with it holds up the next host, and is named',
+    'a pod that fails after the upgrade blocks the next host and is named in status',
     async () => {
       const [one, two] = [site.lab.host('one'), site.lab.host('two')]
       await kubectl('apply', '-f', site.spec('frail', FRAIL))

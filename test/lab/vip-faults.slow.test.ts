@@ -14,7 +14,7 @@ import { until } from './until.ts'
 const ADDRESS = '10.0.0.50'
 const LONG = { limitMs: 600_000, everyMs: 2_000 }
 
-describe.skipIf(skipOrFail())(`the server with the shared address (${KEEPER}) loses its power`, () => {
+describe.skipIf(skipOrFail())(`the virtual IP's holder (${KEEPER}) loses power`, () => {
   let site: Site
   let spec: object = {
     cluster: 'vip',
@@ -73,19 +73,19 @@ describe.skipIf(skipOrFail())(`the server with the shared address (${KEEPER}) lo
   })
   afterAll(() => site.close())
 
-  test('while an agent joins through it: the agent gets in without that server', async () => {
+  test('an agent that is joining through the virtual IP still joins', async () => {
     await dieIn(applying({ agents: { names: ['four'] } }), 'k3s.start', () => kubectl('get', 'node', 'four'))
     expect(await kubectl('get', 'nodes')).toMatch(/^four +Ready/m)
   })
 
-  test('while the ports are closed', async () => {
+  test('a firewall rollout still completes', async () => {
     const firewall = { admins: [`${site.lab.admin.address}/32`], expose: [{ ports: [6443], to: 'admins' }] }
     await dieIn(applying({ firewall }), 'firewall.stage', () => holderOf(site, ADDRESS))
     await kubectl('get', 'nodes')
     expect(await reached(site.lab.stranger, ADDRESS, [22, 6443])).toEqual([])
   })
 
-  test('while k3s is upgraded', async () => {
+  test('a k3s upgrade still completes', async () => {
     const { path, version } = await nextK3sBinary(join(site.place, 'next'), site.k3s)
     await site.must(['artifacts', 'import', path, '--version', version])
     await dieIn(applying({ k3s: { version, origin: 'cache' } }), 'k3s.start')
@@ -94,14 +94,14 @@ describe.skipIf(skipOrFail())(`the server with the shared address (${KEEPER}) lo
     )
   })
 
-  test('while a snapshot is restored', async () => {
+  test('a snapshot restore still completes', async () => {
     await site.must(['snapshot', 'now', 'vip', '--wait'], { timeoutMs: 120_000 })
     await kubectl('create', 'configmap', 'later')
     await dieIn(['restore', 'vip', '--latest', '--confirm', 'vip'], 'k3s.restore')
     expect(await kubectl('get', 'configmaps')).not.toContain('later')
   })
 
-  test('and another one too: Drover still reaches the last one, and the address is back with the quorum', async () => {
+  test('after a second server fails too, Drover still reaches the last one and the virtual IP returns with quorum', async () => {
     const first = await holderOf(site, ADDRESS)
     await first.powerCut()
     const second = await holderOf(site, ADDRESS)

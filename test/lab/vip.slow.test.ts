@@ -23,7 +23,7 @@ ${vip}
 `
 const WAYS = [...new Set(['keepalived', KEEPER])]
 
-describe.skipIf(skipOrFail()).each(WAYS)('three servers behind one address, by %s', (by) => {
+describe.skipIf(skipOrFail()).each(WAYS)('three servers behind a virtual IP managed by %s', (by) => {
   const isService = by === 'keepalived'
   const kept = isService ? `vip: { address: ${ADDRESS}, by: keepalived }` : `vip: ${ADDRESS}`
   let site: Site
@@ -66,7 +66,7 @@ describe.skipIf(skipOrFail()).each(WAYS)('three servers behind one address, by %
   afterAll(() => site.close())
 
   test.runIf(isService)(
-    'a server that lacks keepalived is named before anything is done, with the command that installs it',
+    'the plan names a server that lacks keepalived and prints the install command',
     async () => {
       await host('two').must('mv /usr/sbin/keepalived /root')
       const plan = (): Promise<string> =>
@@ -83,7 +83,7 @@ describe.skipIf(skipOrFail()).each(WAYS)('three servers behind one address, by %
     },
   )
 
-  test('the API answers there before the first agent joins, with a certificate for it', async () => {
+  test('the API serves on the virtual IP, with a valid certificate, before the first agent joins', async () => {
     const file = specOf(kept)
     await site.must(['apply', '-f', file, '--yes', '--wait'], { timeoutMs: 290_000 })
     kubeconfig = join(site.place, 'kubeconfig')
@@ -100,7 +100,7 @@ describe.skipIf(skipOrFail()).each(WAYS)('three servers behind one address, by %
     expect(await site.must(['apply', '-f', file])).toContain('Nothing to do')
   })
 
-  test('its server loses its power: another one has it, and writes through it go on', async () => {
+  test('the virtual IP fails over and writes continue when its holder loses power', async () => {
     const lost = await holder()
     await host(lost).powerCut()
     await until('a write through the address', async () => ((await writes('after-the-cut')) ? true : null))
@@ -115,7 +115,7 @@ describe.skipIf(skipOrFail()).each(WAYS)('three servers behind one address, by %
     expect(await holder()).toBe(other)
   })
 
-  test('k3s is stopped on its server: the address goes where the API answers', async () => {
+  test('the virtual IP moves to a server with a working API when k3s is stopped on its holder', async () => {
     const stopped = await holder()
     await host(stopped).must('systemctl stop k3s')
     await holder(stopped)
@@ -124,7 +124,7 @@ describe.skipIf(skipOrFail()).each(WAYS)('three servers behind one address, by %
     await host(stopped).must('systemctl start k3s')
   })
 
-  test('taken out of the spec, nothing of it is left', async () => {
+  test('removing the virtual IP from the spec removes its address, unit and config', async () => {
     await site.must(['apply', '-f', specOf(), '--yes', '--wait'], { timeoutMs: 290_000 })
     expect(await holders()).toEqual([])
     for (const name of SERVERS)

@@ -49,14 +49,14 @@ const faultsOn = async (page: Page): Promise<readonly string[]> => {
   return faults
 }
 
-it('all that the page loads is at most 60 kB', async () => {
+it("the web page's files total at most 60 kB gzipped", async () => {
   expect(
     [...(await pageFiles()).values()].reduce((sum, bytes) => sum + gzipSync(bytes, { level: 9 }).length, 0),
   ).toBeLessThanOrEqual(60_000)
 })
 
 it.skipIf(hasNoBrowser())(
-  'no screen shows a code, has a violation by axe, or scrolls sideways: light, dark, narrow, forced colours',
+  'no screen has raw message codes, axe violations or horizontal scrolling in light, dark, narrow or forced-colour mode',
   { timeout: 400_000 },
   async () => {
     const [site, browser] = await Promise.all([PageSite.open(), openBrowser()])

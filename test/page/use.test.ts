@@ -9,7 +9,7 @@ import { PageSite, specOf } from '../kit/page/page-site.ts'
 
 const THREE = specOf('node-1', 'node-2', 'node-3')
 
-describe.skipIf(hasNoBrowser())('the web page, by keyboard alone', { timeout: 120_000 }, () => {
+describe.skipIf(hasNoBrowser())('using the web page with only the keyboard', { timeout: 120_000 }, () => {
   let browser: Browser
   let profile: BrowserContext
   let site: PageSite
@@ -36,7 +36,7 @@ describe.skipIf(hasNoBrowser())('the web page, by keyboard alone', { timeout: 12
     if (site.errors.length > 0) throw new Error(site.errors.join('\n'))
   })
 
-  it('makes three servers of one, and says the same as the terminal when one loses its power', async () => {
+  it('grows a cluster to three servers, and shows the same summary as the CLI when one loses power', async () => {
     expect(page.url()).toBe(`${site.url}/`)
     await press(page, /^home$/)
     await press(page, /^Spec$/)
@@ -86,7 +86,7 @@ describe.skipIf(hasNoBrowser())('the web page, by keyboard alone', { timeout: 12
     expect(page.url()).toBe(`${site.url}/new`)
   })
 
-  it('reads one stream for two tabs, outlives the tab that reads it, and a coordinator that is away', async () => {
+  it('shares one event stream between tabs, and survives closing the reading tab and a coordinator restart', async () => {
     await sees(page, /node-6/, 'main')
     await site.enrol(7)
     await sees(page, /node-7/, 'main') // the first tab is now reading the stream
@@ -111,7 +111,7 @@ describe.skipIf(hasNoBrowser())('the web page, by keyboard alone', { timeout: 12
     expect(streams).toHaveLength(1)
   })
 
-  it('approves once when two people do, and nothing that is out of date', async () => {
+  it('rejects an outdated plan, and starts one run when two users approve at the same time', async () => {
     const stale = await site.plan(THREE)
     await visit(stale.path, /Approve \d+/)
     await site.ask('DELETE /api/v1/hosts/node-3')
@@ -125,7 +125,7 @@ describe.skipIf(hasNoBrowser())('the web page, by keyboard alone', { timeout: 12
     expect(await runs()).toBe(2)
   })
 
-  it('approves nothing when the session has ended, and comes back to the plan with a new link', async () => {
+  it('approves nothing after the session expires, and returns to the plan after signing in again', async () => {
     const plan = await site.plan(THREE)
     await visit(plan.path, /Approve \d+/)
     await tabTo(page, /^Approve/)
@@ -139,7 +139,7 @@ describe.skipIf(hasNoBrowser())('the web page, by keyboard alone', { timeout: 12
     expect(await textOf(await site.tab(other, link))).toMatch(/^This link has already been used/)
   })
 
-  it("has the cluster's name typed before a restore, and a viewer gets no button", async () => {
+  it('requires typing the cluster name to restore, and shows viewers no approve button', async () => {
     await visit('/c/home/snapshots', /Take a snapshot now/)
     await press(page, /Take a snapshot now/)
     await sees(page, /Taking it/, 'main')
@@ -156,7 +156,7 @@ describe.skipIf(hasNoBrowser())('the web page, by keyboard alone', { timeout: 12
     expect([await textOf(viewer, 'main button'), await runs()]).toEqual(['', 1])
   })
 
-  it("keeps markup from a host as text, and counts by the coordinator's clock", async () => {
+  it("renders markup from a host as text, and computes ages from the coordinator's clock", async () => {
     const [markup, host] = ['<img src=x onerror=alert(1)><b>`</code>`', site.hosts[3]]
     if (host === undefined) throw new Error('there is a node-4')
     Object.assign(host.facts.k3s ?? {}, { state: 'failed', lastFatal: markup })
@@ -178,7 +178,7 @@ describe.skipIf(hasNoBrowser())('the web page, by keyboard alone', { timeout: 12
     await expect.poll(() => inPage(page, "document.querySelector('main').textContent")).toContain('no room')
   })
 
-  it('says where a cluster no longer matches its spec', async () => {
+  it('names the host on which a cluster no longer matches its spec', async () => {
     const host = site.hosts[3]
     if (host === undefined) throw new Error('there is a node-4')
     await visit('/c/home/spec', /^home matches its spec/)
@@ -187,7 +187,7 @@ describe.skipIf(hasNoBrowser())('the web page, by keyboard alone', { timeout: 12
     await expect.poll(() => textOf(page)).toBe("home doesn't match its spec on node-4: plan it again.")
   })
 
-  it('wants each warning ticked, and says what to do about it', async () => {
+  it('requires acknowledging each warning before approval, and shows the next step for it', async () => {
     await visit(
       (await site.plan(specOf('node-1').replace('node-4, node-5', 'node-4'))).path,
       /node-5.* Next: /,
@@ -218,7 +218,7 @@ describe.skipIf(hasNoBrowser())('the web page, by keyboard alone', { timeout: 12
     expect((await site.ask('GET /api/v1/clusters')).json).toEqual([])
   })
 
-  it('shows what a failed step said, and goes on when it is told to', async () => {
+  it("shows a failed step's error, and continues the run on retry", async () => {
     const spare = site.hosts[5]
     if (spare === undefined) throw new Error('there is a node-6')
     spare.script = ({ kind }) =>
@@ -237,7 +237,7 @@ describe.skipIf(hasNoBrowser())('the web page, by keyboard alone', { timeout: 12
     expect(spare.facts.k3s?.state).toBe('active')
   })
 
-  it('says what to run instead where there is no JavaScript', async () => {
+  it('points to the CLI when JavaScript is disabled', async () => {
     await page.setJavaScriptEnabled(false)
     await page.goto(`${site.url}/c/home`)
     expect(await inPage(page, 'document.body.innerText')).toBe(

@@ -12,16 +12,16 @@ it.each([
   ['in the repository', { on: 'in the repository', paste: [], needsK3s: false }],
   ['on one, paste on two three', { on: 'one', paste: ['two', 'three'], needsK3s: false }],
   ['on one, needs k3s', { on: 'one', paste: [], needsK3s: true }],
-])('reads "%s"', (where, block) => {
+])('parses the tour location "%s"', (where, block) => {
   expect(readTour(fence(where))).toEqual([{ ...block, text: 'line one\nline two\n' }])
 })
 
-it('refuses a block that says no place, or none that is known', () => {
+it('rejects a block with a missing or unknown location', () => {
   expect(() => readTour('```sh tour\nls\n```\n')).toThrow('1 blocks are to be typed, 0 say where')
   expect(() => readTour(fence('on the moon'))).toThrow('"on the moon" says no place')
 })
 
-it('reads the page', () => {
+it('parses the tour in the real README', () => {
   expect(
     readTour(readFileSync(fileURLToPath(new URL('../../../README.md', import.meta.url)), 'utf8')).length,
   ).toBeGreaterThan(10)

@@ -40,7 +40,7 @@ type Server = (typeof SERVERS)[number]
 
 const isReal = (process.env['K3S_BIN'] ?? '') !== ''
 
-describe.skipIf(skipOrFail())('servers that join an etcd, by orders on real hosts', () => {
+describe.skipIf(skipOrFail())('steps that join servers to etcd, on systemd hosts', () => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-etcd-'))
   let k3s: K3sBinary
   let lab: Lab
@@ -140,7 +140,7 @@ describe.skipIf(skipOrFail())('servers that join an etcd, by orders on real host
     rmSync(folder, { recursive: true })
   })
 
-  it('the first server is a member that votes, alone', async () => {
+  it('the first server starts as the only voting member', async () => {
     expect((await factsOn('one')).seen).toBe('none')
     expect(await start('one')).toMatchObject({ type: 'DONE' })
     const { seen, told } = await factsOn('one')
@@ -168,7 +168,7 @@ describe.skipIf(skipOrFail())('servers that join an etcd, by orders on real host
     end: { type: 'DONE', result: { id, voters } },
   })
 
-  it('a second one joins while the first gives it its vote', async () => {
+  it('a second server joins and is promoted by the first', async () => {
     const { id, shown } = await joins('two')
     expect(shown).toMatchObject(joinedAs(id, 2))
   })
@@ -178,7 +178,7 @@ describe.skipIf(skipOrFail())('servers that join an etcd, by orders on real host
     ['k3s.mismatch', { 'disable-helm-controller': false }],
     ['k3s.unreached', { server: 'https://10.0.0.250:6443' }],
   ] as const)(
-    'a third one is refused with %s where it is given %j, and is as it was',
+    'a third server fails with %s when configured with %j, and the start is undone',
     async (code, change) => {
       const before = await listOn('one')
       expect(await configure('three', change)).toMatchObject({ type: 'DONE' })
@@ -195,7 +195,7 @@ describe.skipIf(skipOrFail())('servers that join an etcd, by orders on real host
   )
 
   it.skipIf(!isReal)(
-    'a third one that lost its power while it joined, and its member, joins as a new one',
+    'a third server that lost power and its membership while joining rejoins as a new member',
     { timeout: 300_000 },
     async () => {
       const id = await putOrder(hostOf('three'), 'k3s.start', { params: startOf('three') })
@@ -223,13 +223,13 @@ describe.skipIf(skipOrFail())('servers that join an etcd, by orders on real host
     },
   )
 
-  it.skipIf(isReal)('a third one joins while the first gives it its vote', async () => {
+  it.skipIf(isReal)('a third server joins and is promoted by the first', async () => {
     const { id, shown } = await joins('three')
     expect(shown).toMatchObject(joinedAs(id, 3))
     expect(receipts).toContainEqual(expect.objectContaining({ promoted: true }))
   })
 
-  it('all tell of the same members, by the ids that etcd prints', async () => {
+  it('every server reports the same members, with the IDs that etcd lists', async () => {
     const facts = await Promise.all(SERVERS.map(factsOn))
     const ids = [...(await listOn('two')).matchAll(/"ID": *"([0-9]+)"/g)].map(([, id]) => id)
     expect(ids).toHaveLength(3)
@@ -238,7 +238,7 @@ describe.skipIf(skipOrFail())('servers that join an etcd, by orders on real host
     expect(new Set(facts.map(({ told }) => told?.leader))).toEqual(new Set([facts[0]?.told?.leader]))
   })
 
-  it('changes nothing and starts nothing when it is all ordered again', async () => {
+  it('repeating the start and promote orders changes nothing and restarts nothing', async () => {
     const picture = async (): Promise<string> =>
       [
         await listOn('one'),
@@ -257,7 +257,7 @@ describe.skipIf(skipOrFail())('servers that join an etcd, by orders on real host
     expect(await picture()).toBe(before)
   })
 
-  it('a server that lost the others knows that it cannot vote, without making others wait', async () => {
+  it('a server that lost quorum stops reporting as a voter and fails a promotion instead of hanging', async () => {
     for (const name of ['two', 'three'] as const) await hostOf(name).host.powerCut()
     await until(
       'the first to see that it is alone',

@@ -19,7 +19,7 @@ import {
 } from './order-site.ts'
 import { startAgent } from './resident-agent.ts'
 
-describe.skipIf(skipOrFail())('the firewall of a real host, and what goes wrong', () => {
+describe.skipIf(skipOrFail())('firewall steps under faults on a systemd host', () => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-firewall-'))
   let lab: Lab
   let on: OrderHost
@@ -74,7 +74,7 @@ describe.skipIf(skipOrFail())('the firewall of a real host, and what goes wrong'
     ['arm', 'systemctl -q is-active drover-firewall-revert.timer'],
     ['apply', "sh -c 'nft list chain inet drover edge | grep -q armed'"],
   ])(
-    'a power cut at %s of a stage ends with the old rules; the step is carried out after it',
+    'a power cut at the %s point of firewall.stage restores the old rules, and the step completes afterwards',
     async (_place, look) => {
       const id = await putOrder(on, 'firewall.stage', {
         params: { ...toldRuleset(next()), windowMs: 600_000, keep: [{ proto: 'tcp', port: 22 }] },
@@ -94,7 +94,7 @@ describe.skipIf(skipOrFail())('the firewall of a real host, and what goes wrong'
   it.each([
     ['persist', 'grep -q 9000 /etc/drover/firewall/active.json'],
     ['commit', "sh -c '! nft list chain inet drover edge | grep -q armed'"],
-  ])('a power cut at %s of a commit ends with the old rules or the new', async (_place, look) => {
+  ])('a power cut at the %s point of firewall.commit leaves either the old or the new rules', async (_place, look) => {
     expect(await stageRules(on, next(), 600_000)).toMatchObject({ type: 'DONE' })
     const id = await putOrder(on, 'firewall.commit', { params: { rules: rulesDigest(next()) } })
     await cutAt(id, look)
@@ -107,7 +107,7 @@ describe.skipIf(skipOrFail())('the firewall of a real host, and what goes wrong'
     await keepRules(on, old())
   })
 
-  it('puts the rules back within seconds after each foreign flush, without a coordinator', async () => {
+  it('the agent restores the rules within seconds of each external flush, without a coordinator', async () => {
     await startAgent(on, folder)
     await until('the watch', async () => ((await on.host.sh('pgrep -x nft')).code === 0 ? true : null))
     const took: number[] = []
@@ -122,7 +122,7 @@ describe.skipIf(skipOrFail())('the firewall of a real host, and what goes wrong'
     expect(await on.host.journal('drover-agent')).toContain('their table was gone')
   })
 
-  it('puts single changes of somebody else back too', async () => {
+  it('the agent also reverts a single externally added rule', async () => {
     await on.host.must('nft insert rule inet drover edge accept')
     expect(await inForce()).not.toBe('old')
     await until('the rules as they were', async () => ((await inForce()) === 'old' ? true : null), {
@@ -131,7 +131,7 @@ describe.skipIf(skipOrFail())('the firewall of a real host, and what goes wrong'
     })
   })
 
-  it('costs the resident agent little: one small program that follows the kernel', async () => {
+  it("the agent's nft monitor process uses less than 12 MB", async () => {
     const rss = async (name: string): Promise<number> =>
       Number(await on.host.must(`awk '/^Rss:/ { print $2 }' /proc/$(${name})/smaps_rollup`))
     const [agent, monitor] = [
@@ -142,7 +142,7 @@ describe.skipIf(skipOrFail())('the firewall of a real host, and what goes wrong'
     expect(monitor).toBeLessThan(12_000)
   })
 
-  it('lets a firewall go that the coordinator takes away, and leaves the host alone then', async () => {
+  it('after firewall.remove, the agent no longer restores any rules', async () => {
     expect(await order(on, 'firewall.remove', {})).toMatchObject({ type: 'DONE' })
     await on.host.must('systemctl restart drover-agent')
     expect(await dialFrom(lab.stranger, on.host.address, 9000)).toBe('refused')

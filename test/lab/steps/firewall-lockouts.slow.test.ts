@@ -21,7 +21,7 @@ const LOST = {
     "nft 'flush set inet drover armed; add element inet drover armed { ipv4 timeout 1h, ipv6 timeout 1h }'",
 } as const
 
-describe.skipIf(skipOrFail())('a host that locks everybody out', () => {
+describe.skipIf(skipOrFail())('firewall rules that lock everyone out', () => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-lockouts-'))
   let lab: Lab
   let on: OrderHost
@@ -57,7 +57,7 @@ describe.skipIf(skipOrFail())('a host that locks everybody out', () => {
   /** Nothing listens on the kubelet's port, so `refused` means that the packet got through. */
   const AS_KEPT = 'open refused filtered'
 
-  it('is as before after each of a hundred, whatever of its dead-men and of the agent is lost', async () => {
+  it('rolls back each of 100 lockouts, even without one of the two rollback timers or the agent', async () => {
     const took: number[] = []
     for (let lockout = 0; lockout < 100; lockout += 1) {
       const lost =
@@ -100,7 +100,7 @@ describe.skipIf(skipOrFail())('a host that locks everybody out', () => {
     expect(await sees()).toBe(AS_KEPT)
   }, 1_800_000)
 
-  it('has its rules back each time somebody flushes them, every five seconds for a minute, and while rules are on trial', async () => {
+  it('restores the rules after a flush every five seconds for a minute, including during a firewall trial', async () => {
     const open: number[] = []
     for (let flush = 0; flush < 12; flush += 1) {
       if (flush === 6)

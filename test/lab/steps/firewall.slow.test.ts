@@ -16,7 +16,7 @@ import {
 } from './firewall-site.ts'
 import type { OrderHost } from './order-site.ts'
 
-describe.skipIf(skipOrFail())('the firewall of a real host', () => {
+describe.skipIf(skipOrFail())('firewall steps on a systemd host', () => {
   let lab: Lab
   let on: OrderHost
   let before = ''
@@ -45,7 +45,7 @@ describe.skipIf(skipOrFail())('the firewall of a real host', () => {
   })
   afterAll(() => lab.close())
 
-  it('is needed: without it a stranger reaches host, NodePort and pod alike', async () => {
+  it('without a firewall, an outside machine reaches host ports, the NodePort and the pod', async () => {
     expect(await Promise.all([isOpen(22), isOpen(6443), isOpen(NODE_PORT), isOpen(8080, POD)])).toEqual([
       true,
       true,
@@ -54,7 +54,7 @@ describe.skipIf(skipOrFail())('the firewall of a real host', () => {
     ])
   })
 
-  it('lets in whom the rules name, and nobody else: host ports, NodePorts and pods', async () => {
+  it('admits only the sources in the rules to host ports, NodePorts and pods', async () => {
     const rules = rulesFor(lab)
     const staged = await stageRules(on, rules)
     expect(staged).toMatchObject({ type: 'DONE', result: digestsOf(rules) })
@@ -76,7 +76,7 @@ describe.skipIf(skipOrFail())('the firewall of a real host', () => {
     expect(await dialOn(on.host, two.address, 22)).toBe('open')
   })
 
-  it('keeps what is committed over a power cut, loaded before network and k3s', async () => {
+  it('committed rules survive a power cut and load before the network and k3s', async () => {
     const rules = rulesFor(lab)
     expect(await order(on, 'firewall.commit', { rules: rulesDigest(rules) })).toMatchObject({
       type: 'DONE',
@@ -99,7 +99,7 @@ describe.skipIf(skipOrFail())('the firewall of a real host', () => {
     await openPorts(lab, on)
   })
 
-  it('is back after nftables.service has flushed everything', async () => {
+  it('restores the rules after nftables.service flushes the ruleset', async () => {
     await on.host.must('systemctl restart nftables')
     await until('the rules', async () => ((await isOpen(22)) ? null : true))
     expect(await dialFrom(lab.admin, ip(), 22)).toBe('open')
@@ -110,7 +110,7 @@ describe.skipIf(skipOrFail())('the firewall of a real host', () => {
     )
   })
 
-  it('opens a NodePort by its own number alone', async () => {
+  it("opening a NodePort doesn't open the pod's target port", async () => {
     const rules = rulesFor(lab)
     await keepRules(on, {
       ...rules,
@@ -125,7 +125,7 @@ describe.skipIf(skipOrFail())('the firewall of a real host', () => {
     expect(await isOpen(NODE_PORT)).toBe(false)
   })
 
-  it('lets members in and out by element, and ends the connections of those that left', async () => {
+  it('adds and removes members in place, and closes the connections of removed members', async () => {
     const rules = rulesFor(lab)
     const two = lab.host('two')
     const script = `const s = require('node:net').connect(6443, '${ip()}'); s.on('data', () => console.log('data')); s.on('close', () => process.exit()); s.on('error', () => process.exit()); setInterval(() => s.write('x'), 100)`
@@ -152,7 +152,7 @@ describe.skipIf(skipOrFail())('the firewall of a real host', () => {
     ).toMatchObject({ type: 'FAILED', code: 'firewall.other-members' })
   })
 
-  it('guards IPv6 as it does IPv4', async () => {
+  it('filters IPv6 the same way as IPv4', async () => {
     const rules = rulesFor(lab)
     const two = lab.host('two')
     const [one6, two6, admin6, other6] = ['fd00:1::11', 'fd00:1::12', 'fd00:1::2', 'fd00:1::1']
@@ -203,7 +203,7 @@ describe.skipIf(skipOrFail())('the firewall of a real host', () => {
     await keepRules(on, rules)
   })
 
-  it('is gone without a trace', async () => {
+  it('firewall.remove leaves no rules, files or units behind', async () => {
     expect(await order(on, 'firewall.remove', {})).toMatchObject({ type: 'DONE' })
     expect(await ruleset()).toBe(before)
     const left = await on.host.sh(
@@ -213,7 +213,7 @@ describe.skipIf(skipOrFail())('the firewall of a real host', () => {
     expect(await isOpen(6443)).toBe(true)
   })
 
-  it('goes back by itself where nobody commits: by the timer alone, and by the kernel alone', async () => {
+  it('rolls back uncommitted rules with only the systemd timer, and with only the kernel timeout', async () => {
     const rules = rulesFor(lab)
     for (const lost of ['kernel', 'timer']) {
       expect(await stageRules(on, rules, 5_000)).toMatchObject({ type: 'DONE' })
@@ -233,7 +233,7 @@ describe.skipIf(skipOrFail())('the firewall of a real host', () => {
     })
   })
 
-  it('refuses what would cut a live SSH session off, and lets it live where the rules name it', async () => {
+  it('refuses rules that would cut off an open SSH session, and accepts rules that allow it', async () => {
     const session = lab.spawnAdmin(
       [
         process.execPath,
@@ -251,7 +251,7 @@ describe.skipIf(skipOrFail())('the firewall of a real host', () => {
     expect(await order(on, 'firewall.remove', {})).toMatchObject({ type: 'DONE' })
   })
 
-  it('refuses a host where another firewall is in charge, and says which', async () => {
+  it('refuses to stage rules while another firewall is active, and names that firewall', async () => {
     const others = [
       [
         "nft 'table inet mine { chain in { type filter hook input priority 0; policy drop; }; }'",

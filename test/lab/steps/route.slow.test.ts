@@ -41,7 +41,7 @@ const network = (host: Host): Promise<string> =>
     'ls /sys/class/net | sort; ip -4 route | sort; find /etc/systemd/system -newer /etc/machine-id -name "drover-route*" -print; systemctl list-units --all --no-legend --plain "drover-route*"',
   )
 
-describe.skipIf(skipOrFail())('a host without a default route', () => {
+describe.skipIf(skipOrFail())('route.keep on a host without a default route', () => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-route-'))
   let k3s: K3sBinary
   let lab: Lab
@@ -111,7 +111,7 @@ describe.skipIf(skipOrFail())('a host without a default route', () => {
     rmSync(folder, { recursive: true })
   })
 
-  it('has no way to a service address, and k3s refuses to start unless every address is named', async () => {
+  it('before the step, Service IPs are unreachable and k3s fails to start without explicit addresses', async () => {
     expect(await defaults(one)).toBe('')
     expect(await way(one, '10.43.0.1')).toMatch(/Network is unreachable/)
     const sha256 = (await one.host.must('sha256sum /var/lib/drover/import/k3s')).slice(0, 64)
@@ -133,7 +133,7 @@ describe.skipIf(skipOrFail())('a host without a default route', () => {
     })
   })
 
-  it('is given one, and then reaches service addresses from the address of its node', async () => {
+  it("adds a placeholder default route and makes Service IPs reachable from the node's address", async () => {
     expect(await carryOut(one, await putOrder(one, 'route.keep', { params: KEEP }))).toMatchObject({
       type: 'DONE',
       result: { route: 'ours' },
@@ -150,7 +150,7 @@ describe.skipIf(skipOrFail())('a host without a default route', () => {
     expect(again).toMatchObject({ type: 'DONE', result: { route: 'ours' } })
   })
 
-  it('has it again after a reboot, before k3s and without an agent', async () => {
+  it('restores the route at boot, before k3s starts and without the Drover agent', async () => {
     await one.host.reboot()
     await until('k3s', async () =>
       (await one.host.sh('systemctl -q is-active k3s')).code === 0 ? true : null,
@@ -164,7 +164,7 @@ describe.skipIf(skipOrFail())('a host without a default route', () => {
     )
   })
 
-  it('prefers a real one at once, has only that once the agent has looked, and the made one again when it goes', async () => {
+  it('a real default route wins immediately, and the agent removes the placeholder and restores it when the real route goes', async () => {
     await one.host.writeFile('/var/lib/drover/join-token', `${tokenText(makeToken('join'))}\n`, 0o600)
     await one.host.must(
       `systemd-run -q --unit=drover-agent --property=RuntimeDirectory=drover ${LAB_NODE} --lite-mode /opt/drover/agent.cjs run`,
@@ -190,7 +190,7 @@ describe.skipIf(skipOrFail())('a host without a default route', () => {
     await one.host.must('systemctl stop drover-agent')
   })
 
-  it('does not make one at boot where a real one is there', async () => {
+  it('changes nothing when the host has a real default route', async () => {
     await two.host.must(`ip route add default via ${lab.gateway}`)
     const before = await network(two.host)
     expect(await carryOut(two, await putOrder(two, 'route.keep', { params: KEEP }))).toMatchObject({
@@ -201,7 +201,7 @@ describe.skipIf(skipOrFail())('a host without a default route', () => {
     await two.host.must(`ip route delete default via ${lab.gateway}`)
   })
 
-  it('comes to the same end after a power cut in the middle', async () => {
+  it('completes after a power cut mid-step, and skips the placeholder at boot once a real route exists', async () => {
     const id = await putOrder(two, 'route.keep', { params: KEEP })
     await two.host.must(stepCommand(id).join(' '))
     await until(
@@ -234,7 +234,7 @@ describe.skipIf(skipOrFail())('a host without a default route', () => {
     expect((await two.host.sh(`ip link show ${ROUTE.link}`)).code).not.toBe(0)
   })
 
-  it('is as it was after an uninstall', async () => {
+  it('k3s.uninstall removes the placeholder route and its unit', async () => {
     const end = await carryOut(
       one,
       await putOrder(one, 'k3s.uninstall', {

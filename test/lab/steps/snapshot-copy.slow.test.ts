@@ -23,7 +23,7 @@ const LONG = { timeoutMs: 280_000 }
 const FATTEN = `const db = new (require('node:sqlite').DatabaseSync)('/var/lib/rancher/k3s/server/db/state.db', { timeout: 20000 });
 db.exec('CREATE TABLE filler (x)'); const put = db.prepare('INSERT INTO filler VALUES (randomblob(1048576))'); for (let n = 0; n < 300; n += 1) put.run(); db.close()`
 
-describe.skipIf(skipOrFail())('a copy of a snapshot, from a real host', () => {
+describe.skipIf(skipOrFail())('backing up snapshots from a systemd host to the coordinator', () => {
   let site: Site
   let one: Host
   let since = 0
@@ -66,7 +66,7 @@ describe.skipIf(skipOrFail())('a copy of a snapshot, from a real host', () => {
   })
   afterAll(() => site.close())
 
-  test('arrives by itself, and nobody but the coordinator can read it', async () => {
+  test('uploads a new snapshot automatically and stores it encrypted with mode 0600', async () => {
     const taken = await copied(await take())
     expect(taken.host).toBe('one')
     const file = readFileSync(join(folder(), `${taken.name}.copy`))
@@ -75,7 +75,7 @@ describe.skipIf(skipOrFail())('a copy of a snapshot, from a real host', () => {
     expect(await site.must(['get', 'snapshots', 'home'])).toMatch(/one, coordinator/)
   })
 
-  test('is, downloaded, the snapshot bit for bit, and a whole database', async () => {
+  test("a downloaded backup is identical to the snapshot and passes SQLite's integrity check", async () => {
     const [taken] = await snapshots()
     const path = await download(taken?.name ?? '')
     expect(createHash('sha256').update(readFileSync(path)).digest('hex')).toBe(taken?.sha256)
@@ -87,7 +87,7 @@ describe.skipIf(skipOrFail())('a copy of a snapshot, from a real host', () => {
     expect([again.code, again.stderr]).toEqual([2, expect.stringContaining('already exists')])
   })
 
-  test('goes on where it was when its process is killed in the middle', async () => {
+  test('resumes the upload after its process is killed midway', async () => {
     await one.writeFile('/root/fatten.cjs', FATTEN)
     await one.must('/opt/drover/current/node /root/fatten.cjs')
     since = Date.now()
@@ -104,7 +104,7 @@ describe.skipIf(skipOrFail())('a copy of a snapshot, from a real host', () => {
     await download(name)
   })
 
-  test('goes on after a power cut of the host and a crash of the coordinator', async () => {
+  test('resumes the upload after a host power cut and a coordinator crash', async () => {
     since = Date.now()
     const name = await take()
     await begun(30_000_000)
@@ -117,7 +117,7 @@ describe.skipIf(skipOrFail())('a copy of a snapshot, from a real host', () => {
     await download(name)
   })
 
-  test('is what a restore goes back to where the server has lost its snapshot', async () => {
+  test('a restore uses the backup when the server has lost its local snapshot', async () => {
     const [newest] = await snapshots()
     await one.must('rm -r /var/lib/drover/snapshots')
     await until('the host to say that it has none', async () =>
@@ -132,7 +132,7 @@ describe.skipIf(skipOrFail())('a copy of a snapshot, from a real host', () => {
     await copied('restored-2')
   })
 
-  test('goes with its snapshot, and stays where the cluster is deleted, until somebody deletes it', async () => {
+  test('a backup is deleted with its snapshot, but outlives the cluster until it is deleted explicitly', async () => {
     const names = (await snapshots()).map((each) => each.name)
     const first = names.find((name) => name.startsWith('manual-')) ?? ''
     const others = names.filter((name) => name !== first)

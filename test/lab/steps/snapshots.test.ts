@@ -27,7 +27,7 @@ const BARE: K3sConfig = {
   'disable-helm-controller': true,
 }
 
-describe.skipIf(skipOrFail())('a snapshot and the way back, by orders on a real host', () => {
+describe.skipIf(skipOrFail())('snapshot and restore steps on a systemd host', () => {
   const folder = mkdtempSync(join(tmpdir(), 'drover-snapshots-'))
   let k3s: K3sBinary
   let lab: Lab
@@ -78,7 +78,7 @@ describe.skipIf(skipOrFail())('a snapshot and the way back, by orders on a real 
     rmSync(folder, { recursive: true })
   })
 
-  it('is taken from a server that writes, and leaves nothing beside it', async () => {
+  it('takes a snapshot of a running server and leaves no extra files', async () => {
     await one.host.must('k3s kubectl create configmap dear --from-literal=a=b -n default')
     const before = await one.host.must(`ls -A ${SERVER}/db`)
     const end = await carryOut(
@@ -96,7 +96,7 @@ describe.skipIf(skipOrFail())('a snapshot and the way back, by orders on a real 
     await one.host.must('k3s kubectl delete configmap dear -n default')
   })
 
-  it('a power cut in the middle of a restore leaves a server that is down, not one that is empty; the step goes on after the boot', async () => {
+  it('a power cut during a restore leaves k3s stopped instead of empty, and the step resumes after boot', async () => {
     const params = {
       cluster: CLUSTER,
       incarnation: 2,
@@ -126,7 +126,7 @@ describe.skipIf(skipOrFail())('a snapshot and the way back, by orders on a real 
     )
   })
 
-  it('k3s starts on it, and what was deleted is there', async () => {
+  it('k3s starts on the restored datastore with the deleted object back', async () => {
     const params = {
       role: 'server' as const,
       cluster: CLUSTER,
@@ -139,7 +139,7 @@ describe.skipIf(skipOrFail())('a snapshot and the way back, by orders on a real 
     expect(await one.host.must('systemctl is-enabled k3s')).toBe('enabled\n')
   })
 
-  it('what was set aside is as old as what k3s wrote last, and goes once it is old and newer is there', async () => {
+  it("rollback copies are dated by k3s's last write, and pruned once they are old and a newer one exists", async () => {
     const times = (await one.host.must(`stat -c %Y ${SERVER}/db.before-2/state.db*`))
       .trim()
       .split('\n')
@@ -161,7 +161,7 @@ describe.skipIf(skipOrFail())('a snapshot and the way back, by orders on a real 
     expect(await one.host.must(`cd ${SERVER} && ls -d db db.before*`)).toBe('db\ndb.before-2\n')
   })
 
-  it('is not taken by an order of the life before', async () => {
+  it('rejects a snapshot order from the previous incarnation', async () => {
     const params = { name: 'second', cluster: CLUSTER, incarnation: 1, datastore: 'sqlite' as const }
     expect(await carryOut(one, await putOrder(one, 'snapshot.take', { params }))).toMatchObject({
       type: 'FAILED',

@@ -34,7 +34,7 @@ const picture = (on: OrderHost): Promise<string> =>
     "{ find /etc /usr/local /var/lib /opt -xdev \\( -path /var/lib/drover -o -path /var/lib/k3s-double -o -path /var/lib/systemd \\) -prune -o -printf '%p %y %m %l\\n' | sort; ls -d /run/k3s /run/flannel /run/netns/* 2>/dev/null || true; ls /sys/class/net; awk '{print $2}' /proc/self/mounts | sort; iptables-save 2>/dev/null | grep -E '^-A|^:.* - ' || true; }",
   )
 
-describe.skipIf(skipped)('steps on a real host', () => {
+describe.skipIf(skipped)('k3s install steps on a systemd host', () => {
   let lab: Lab
   let server: OrderHost
   let agent: OrderHost
@@ -128,7 +128,7 @@ describe.skipIf(skipped)('steps on a real host', () => {
     expect(await server.host.must('k3s kubectl get nodes')).toContain('two')
   })
 
-  it('hands out a kubeconfig that only its key opens', async () => {
+  it("returns a kubeconfig sealed to the requester's key", async () => {
     const pair = generateSealPair()
     const params = { request: REQUEST, server: `https://${server.host.address}:6443`, context: 'home' }
     const end = await carryOut(
@@ -144,7 +144,7 @@ describe.skipIf(skipped)('steps on a real host', () => {
     await agent.host.must('rm /root/kubeconfig')
   })
 
-  it('changes nothing and starts nothing when it is all ordered again', async () => {
+  it('repeating the start order changes nothing and restarts nothing', async () => {
     const again = await carryOut(
       server,
       await putOrder(server, 'k3s.start', {
@@ -157,7 +157,7 @@ describe.skipIf(skipped)('steps on a real host', () => {
     expect(ledger.filter(({ event }) => event === 'start')).toHaveLength(1)
   })
 
-  it('goes on after a power cut in the middle of a start, and starts once per boot', async () => {
+  it('resumes after a power cut during k3s.start, and starts k3s once per boot', async () => {
     await server.host.must('systemctl disable --now k3s; rm /var/lib/drover/k3s-started.json')
     const starts = async (): Promise<number> =>
       parseLedger(await server.host.readFile(LEDGER_FILE)).filter(({ event }) => event === 'start').length
@@ -175,7 +175,7 @@ describe.skipIf(skipped)('steps on a real host', () => {
     expect(await starts()).toBe(had + 2)
   })
 
-  it('leaves nothing behind', async () => {
+  it('k3s.uninstall leaves nothing behind but the node password', async () => {
     for (const [index, on] of [server, agent].entries()) {
       const params = {
         role: index === 0 ? ('server' as const) : ('agent' as const),

@@ -16,7 +16,7 @@ const OTHERS = {
 } as const
 const NAMES = sysctlEntries(OTHERS).map(([name]) => name)
 
-describe.skipIf(skipOrFail())('kernel values on a real host', () => {
+describe.skipIf(skipOrFail())('sysctl.set on a systemd host', () => {
   let lab: Lab
   let one: OrderHost
 
@@ -41,7 +41,7 @@ describe.skipIf(skipOrFail())('kernel values on a real host', () => {
   })
   afterAll(() => lab.close())
 
-  it('are set, and what was there is noted', async () => {
+  it('sets the sysctls and saves their previous values', async () => {
     expect(await set()).toMatchObject({
       type: 'DONE',
       result: { changed: ['vm.overcommit_memory', 'kernel.panic', 'kernel.panic_on_oops'] },
@@ -54,14 +54,14 @@ describe.skipIf(skipOrFail())('kernel values on a real host', () => {
     expect(await set()).toMatchObject({ type: 'DONE', result: { changed: [] } })
   })
 
-  it('are there again after a boot, set by systemd', async () => {
+  it('systemd reapplies the sysctls at boot', async () => {
     await one.host.powerCut()
     await lab.router.exec(['sh', '-c', 'echo 7 >/proc/sys/kernel/panic']) // the kernel is shared with this machine, so a power cut doesn't reset its values
     await one.host.boot()
     expect(await values()).toEqual(KUBELET_SYSCTLS)
   })
 
-  it('come back with the uninstall, which leaves neither file nor mark', async () => {
+  it("k3s.uninstall restores the previous sysctls and removes both of Drover's files", async () => {
     const params = {
       role: 'server' as const,
       cluster: 'home' as never,
@@ -82,7 +82,7 @@ describe.skipIf(skipOrFail())('kernel values on a real host', () => {
     expect(await one.host.sh(`ls ${DROVER.sysctlFile} ${DROVER.sysctlBefore}`)).toMatchObject({ code: 2 })
   })
 
-  it('come back by the script for people too', async () => {
+  it('the k3s-uninstall.sh script also restores the previous sysctls', async () => {
     expect(await set()).toMatchObject({ type: 'DONE' })
     const { renderUninstall } = await import('../../../packages/agent/src/core/k3s/uninstall-script.ts')
     await one.host.writeFile('/usr/local/bin/k3s-uninstall.sh', renderUninstall('server'), 0o755)
